@@ -40,10 +40,13 @@ enum {
      * replaced, and the budgets that apply only to its fallback and tool models. */
     CORE_HOLD_COUNTERS_ALL = 40,
     CORE_LIMITS_MAX = 100000, /* An org may have this many rate limits on calls and tokens. */
+    /* One subject may have this many rate limits for certain models or for a provider. */
+    CORE_TARGET_LIMITS_PER_SUBJECT = 32,
+    CORE_HOLD_TARGET_LIMITS = 16, /* This many of those limits may apply to one hold. */
     /* This many rate limits may apply to one hold: the limit that the operator has set for the org,
-     * one limit for each scope that supports rate limits, and one limit for each budget that
-     * throttles calls. */
-    CORE_HOLD_RATES = 6 + CORE_HOLD_COUNTERS_ALL,
+     * five limits on the caller, the limits on the model and provider, and one limit for each budget
+     * that throttles calls. */
+    CORE_HOLD_RATES = 6 + CORE_HOLD_TARGET_LIMITS + CORE_HOLD_COUNTERS_ALL,
     /* A budget can downgrade calls to a cheaper model. All budgets of an org together may name this
      * many different models for that purpose. */
     CORE_DOWNGRADES_MAX = PROTO_MAX_candidate - 1,

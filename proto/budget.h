@@ -44,6 +44,11 @@
 #define X(number, name) PROTO_SCOPE_##name = number,
 enum proto_scope { PROTO_SCOPES(X) PROTO_SCOPE_LAST = 11 };
 #undef X
+/* Returns whether the scope chooses calls by where they go, and not by who makes them. */
+static inline bool proto_scope_is_target(unsigned scope)
+{
+    return scope == PROTO_SCOPE_model || scope == PROTO_SCOPE_provider;
+}
 #define X(number, name) PROTO_WINDOW_##name = number,
 enum proto_window { PROTO_WINDOWS(X) PROTO_WINDOW_LAST = 5 };
 #undef X

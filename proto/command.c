@@ -61,6 +61,13 @@ bool proto_command_get(const void *p, size_t n, struct proto_command *c, const c
     return ok;
 }
 
+static uint32_t level_of_limit(unsigned scope)
+{
+    if (proto_scope_is_target(scope))
+        return PROTO_LEVEL_RATE_MODELS;
+    return scope == PROTO_SCOPE_member ? PROTO_LEVEL_ACCESS : 0;
+}
+
 /* The level that a new value of an old field needs; 0: the command has none. */
 static uint32_t level_of_values(const struct proto_command *c)
 {
@@ -79,9 +86,9 @@ static uint32_t level_of_values(const struct proto_command *c)
             return PROTO_LEVEL_BILLING;
         return c->body.service_make.rights & PROTO_SERVICE_PEOPLE ? PROTO_LEVEL_PEOPLE : 0;
     case PROTO_CMD_limit_put:
-        return c->body.limit_put.scope == PROTO_SCOPE_member ? PROTO_LEVEL_ACCESS : 0;
+        return level_of_limit(c->body.limit_put.scope);
     case PROTO_CMD_limit_delete:
-        return c->body.limit_delete.scope == PROTO_SCOPE_member ? PROTO_LEVEL_ACCESS : 0;
+        return level_of_limit(c->body.limit_delete.scope);
     case PROTO_CMD_budget_put: /* a partial one is checked when it runs, as it always was */
         if (b->budget != 0 && b->given != 0)
             return 0;

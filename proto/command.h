@@ -40,7 +40,7 @@ enum {
     PROTO_MAX_candidate = 4,
     PROTO_MAX_usage = PROTO_UNIT_COUNT,
     PROTO_MAX_allowed = 16,
-    PROTO_PATTERNS_BYTES = 504, /* of a budget's models */
+    PROTO_PATTERNS_BYTES = 504, /* of the models of a budget or rate limit */
     PROTO_ALERTS_MAX = 8,
     PROTO_SEALED_MAX = 1024, /* a channel's address, sealed by the vault */
     PROTO_MAX_report = 8,
@@ -405,7 +405,10 @@ PROTO_DECLARE(budget_raise)
  * it counts with those that it is likely to use, and a minute can see more.
  * From PROTO_LEVEL_ACCESS on, the scope member counts all personal keys of a user. Its selector `*`
  * limits each member who has no own limit. FORBIDDEN: as for `models` of member_set.
- * skip_cache_reads: tokens that the provider reads from its cache do not count (tokens.h). */
+ * skip_cache_reads: tokens that the provider reads from its cache do not count (tokens.h).
+ * From PROTO_LEVEL_RATE_MODELS on, the scopes model and provider and the patterns in `models` choose
+ * calls as in budget_put. A subject has one record for each set of patterns, so `models` names the
+ * record whatever `given` says. */
 #define PROTO_FIELDS_limit_put(F)                                                                  \
     F(U8, scope, 0)                                                                                \
     F(U32, subject, 0)                                                                             \
@@ -416,13 +419,17 @@ PROTO_DECLARE(budget_raise)
     F(BOOL, strict, 0)                                                                             \
     F(U32, given, 0)                                                                               \
     F(LEVEL, cache, PROTO_LEVEL_TOKENS)                                                            \
-    F(BOOL, skip_cache_reads, 0)
+    F(BOOL, skip_cache_reads, 0)                                                                   \
+    F(LEVEL, some_models, PROTO_LEVEL_RATE_MODELS)                                                 \
+    F(LIST, models, allowed)
 PROTO_DECLARE(limit_put)
 #define PROTO_FIELDS_limit_delete(F)                                                               \
     F(U8, scope, 0)                                                                                \
     F(U32, subject, 0)                                                                             \
     F(STR, selector, PROTO_NAME_MAX)                                                               \
-    F(STR, reason, PROTO_REASON_MAX)
+    F(STR, reason, PROTO_REASON_MAX)                                                               \
+    F(LEVEL, some_models, PROTO_LEVEL_RATE_MODELS)                                                 \
+    F(LIST, models, allowed)
 PROTO_DECLARE(limit_delete)
 /* A guardrail (guardrail.h). The fields from pii to attachments: enum proto_action.
  * pii_kinds, where: sets of enum proto_pii and proto_place. restore: enum proto_restore.
@@ -526,7 +533,8 @@ enum proto_reserve_flag {
  * others_amount: the most that they can cost together. It is a part of each candidate's amount.
  * alone: a bit for each candidate that runs without them.
  * waits, least_amount: after which refusals for money the caller will ask again (tentative.h).
- * reroutes: the caller tries another target if a provider's budget refuses, so no call is refused. */
+ * reroutes: the caller tries another target if a provider's budget refuses, so no call is refused.
+ * reroutes_limited: the same for a provider's rate limit. */
 #define PROTO_FIELDS_reserve(F)                                                                    \
     F(SECRET, token, 0)                                                                            \
     F(U32, price_version, 0)                                                                       \
@@ -555,7 +563,9 @@ enum proto_reserve_flag {
     F(BOOL, waits, 0)                                                                              \
     F(I64, least_amount, 0)                                                                        \
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
-    F(BOOL, reroutes, 0)
+    F(BOOL, reroutes, 0)                                                                           \
+    F(LEVEL, provider_limits, PROTO_LEVEL_RATE_MODELS)                                             \
+    F(BOOL, reroutes_limited, 0)
 PROTO_DECLARE(reserve)
 
 enum proto_cost_source {

@@ -438,7 +438,9 @@ PROTO_DECLARE(rules_row)
     F(U32, open, 0)                                                                                \
     F(LEVEL, cache, PROTO_LEVEL_TOKENS)                                                            \
     F(BOOL, skip_cache_reads, 0)                                                                   \
-    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
+    F(LEVEL, some_models, PROTO_LEVEL_RATE_MODELS)                                                 \
+    F(LIST, models, allowed)
 PROTO_DECLARE(limit_row)
 
 #define PROTO_FIELDS_service_row(F)                                                                \

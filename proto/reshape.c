@@ -2,6 +2,7 @@
 #include "proto/reshape.h"
 
 #include "proto/alert.h"
+#include "proto/budget.h"
 #include "proto/query.h"
 #include "proto/result.h"
 
@@ -127,6 +128,27 @@ static bool put_bin_of_row(struct proto_writer *w, unsigned query, struct proto_
     return true;
 }
 
+/* A client of an earlier level would take a limit for certain models for the subject's general limit,
+ * and could then change or delete the wrong limit. It cannot write the new scopes either. */
+static bool is_hidden(const struct proto_writer *w, unsigned query, struct proto_str row)
+{
+    struct proto_reader r = proto_reader_over(row.p, row.n);
+    struct proto_limit_row v;
+    if (query != PROTO_QUERY_limits || w->level == 0 || w->level >= PROTO_LEVEL_RATE_MODELS)
+        return false;
+    return proto_limit_row_get(&r, &v) && (v.models.n > 0 || proto_scope_is_target(v.scope));
+}
+
+static uint32_t count_shown(const struct proto_writer *w, unsigned query, struct proto_answer a)
+{
+    struct proto_str row;
+    uint32_t shown = a.n;
+    for (uint32_t i = 0; i < a.n && proto_answer_row(&a, &row); i++)
+        if (is_hidden(w, query, row))
+            shown--;
+    return shown;
+}
+
 bool proto_reshape_answer(struct proto_writer *w, unsigned query, struct proto_str answer)
 {
     struct proto_answer a;
@@ -136,8 +158,9 @@ bool proto_reshape_answer(struct proto_writer *w, unsigned query, struct proto_s
     if (query == PROTO_QUERY_batches && a.code == PROTO_NOT_FOUND && a.next != 0 &&
         w->level < PROTO_LEVEL_OWN_BATCHES)
         a.code = PROTO_FORBIDDEN; /* see message/batches.h */
-    bool ok = proto_answer_put(w, old_code(w, a.code), a.next, a.n, "", 0);
+    bool ok = proto_answer_put(w, old_code(w, a.code), a.next, count_shown(w, query, a), "", 0);
     for (uint32_t i = 0; ok && i < a.n; i++)
-        ok = proto_answer_row(&a, &row) && put_bin_of_row(w, query, row);
+        ok = proto_answer_row(&a, &row) &&
+             (is_hidden(w, query, row) || put_bin_of_row(w, query, row));
     return ok;
 }

@@ -99,7 +99,8 @@ PROTO_DECLARE(reserved)
  * wait. scope, subject: as in `refused`. instance: the team's name, the key's label, or the name that
  * is limited; empty if new names are limited together. left: of it. needed: by this call. wait_us:
  * until there is room, if no other call comes; 0: not known, or never. budget: of mode throttle,
- * above its soft limit; 0: it is no budget's limit. strict, skip_cache_reads: as in limit_put. */
+ * above its soft limit; 0: it is no budget's limit. strict, skip_cache_reads: as in limit_put.
+ * narrowed: the limit has a list of models. */
 #define PROTO_FIELDS_limited(F)                                                                    \
     F(UUID, org, 0)                                                                                \
     F(U8, scope, 0)                                                                                \
@@ -112,7 +113,9 @@ PROTO_DECLARE(reserved)
     F(U32, budget, 0)                                                                              \
     F(LEVEL, counting, PROTO_LEVEL_TOKENS)                                                         \
     F(BOOL, strict, 0)                                                                             \
-    F(BOOL, skip_cache_reads, 0)
+    F(BOOL, skip_cache_reads, 0)                                                                   \
+    F(LEVEL, some_models, PROTO_LEVEL_RATE_MODELS)                                                 \
+    F(BOOL, narrowed, 0)
 PROTO_DECLARE(limited)
 /* The budget that refuses; of several, the one with the least headroom.
  * subject: the team's, key's or member's number, or 0.

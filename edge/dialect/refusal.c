@@ -528,6 +528,7 @@ static void refuse_limit(struct edge_error *e, unsigned code, const struct proto
     proto_text_put(&t, tokens ? " token" : " call");
     proto_text_put(&t, l->limit == 1 ? "" : "s");
     proto_text_put(&t, code == PROTO_LIMIT_PARALLEL ? " at once" : " a minute");
+    proto_text_put(&t, l->narrowed ? " for certain models" : "");
     if (l->budget != 0)
         proto_text_printf(&t, " above the soft limit of budget %u", l->budget);
     proto_text_put(&t, tokens && l->skip_cache_reads ? ", not counting cache reads." : ".");

@@ -79,6 +79,7 @@ struct edge_context {
     struct edge_strict_memory {
         uint64_t of, until_ms;
     } strict[EDGE_STRICT_MEMORIES];
+    bool has_strict_target; /* One of them has been about a model or provider. */
     /* Each entry has the betas that one target has refused to one key (learn.c). A key that loses
      * its place has one call repeated. No entry is valid after betas_until_ms. */
     struct edge_beta_memory {

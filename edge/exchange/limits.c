@@ -29,6 +29,7 @@ static void name_calls(const struct edge_exchange *x, struct proto_hash *of)
     const struct edge_request *r = &x->request;
     const char *const names[] = {x->money.bound.price_model,
                                  r->call.model,
+                                 r->route->provider->name,
                                  r->call.customer,
                                  r->user,
                                  r->agent,

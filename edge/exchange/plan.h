@@ -19,11 +19,16 @@ struct exchange_failure {
 
 enum { EXCHANGE_PASSED_MAX = 32 }; /* the target after so many is the last one */
 
-/* The best of the targets that their provider's budget has skipped (failover/provider_budget.h). */
+/* The best of the targets that a provider's budget or limit has skipped (provider_budget.h). */
 struct exchange_way_back {
     bool exists;
-    unsigned place;       /* This is its index in the plan's `passed`. */
-    int64_t usable_nanos; /* The budget's unspent money; 0: neither waiting nor shrinking helps. */
+    unsigned place; /* This is its index in the plan's `passed`. */
+    enum exchange_prospect {
+        EXCHANGE_FITS_NEVER,
+        EXCHANGE_FITS_LATER, /* The client can try again when a rate limit has room. */
+        EXCHANGE_MAY_FIT,    /* The call can wait or shrink. */
+    } prospect;
+    int64_t merit; /* Decides between equal prospects: unspent money, or the negated wait. */
 };
 
 /* The call's way over its targets. */
@@ -52,7 +57,7 @@ struct exchange_plan {
         char model[PROTO_NAME_MAX + 1]; /* It has refused the input as too long; "": none has. */
         uint32_t window;                /* Its context window; 0: unknown. */
     } full;
-    const struct edge_provider *over_budget; /* Its budget has refused the call; NULL: none. */
+    const struct edge_provider *over_budget; /* Its budget or limit has refused; NULL: none. */
     struct exchange_way_back way_back;
     struct exchange_outage *outage; /* The first failure that may pass; NULL: there was none. */
     bool again;                     /* it is not passed over */

@@ -15,12 +15,19 @@
 #include "edge/money/tokens.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/bounds.h"
 #include "proto/http/request.h"
 #include "proto/message/tentative.h"
 
 static bool is_tentative(const struct edge_exchange *x, const struct proto_result *r)
 {
     return proto_is_tentative(r, x->money.announced.waits, x->money.announced.least_amount);
+}
+
+/* Returns whether the ledger's reports show this refusal. */
+static bool is_counted(const struct edge_exchange *x, const struct proto_result *r)
+{
+    return !is_tentative(x, r) && !(x->money.announced.reroutes && proto_provider_is_full(r));
 }
 
 /* ---- a refusal ---- */
@@ -71,8 +78,7 @@ static enum exchange_state apply(struct edge_exchange *x, const struct proto_res
 }
 
 /* x->error tells the refusal `r`. Follows the first remedy that the call can use. */
-static enum exchange_state remedy(struct edge_exchange *x, const struct proto_result *r,
-                                  bool is_remembered)
+static enum exchange_state remedy(struct edge_exchange *x, const struct proto_result *r)
 {
 #define X(name) #name,
     static const char *const names[] = {EDGE_REMEDIES(X)};
@@ -80,7 +86,6 @@ static enum exchange_state remedy(struct edge_exchange *x, const struct proto_re
     const struct edge_denial denial = {.result = r,
                                        .error = &x->error,
                                        .failed_before = x->plan.failure != NULL,
-                                       .is_remembered = is_remembered,
                                        .guard_refuses = exchange_guard_refuses(x)};
     struct edge_event event = {.kind = EDGE_ON_refused, .denial = &denial};
     enum exchange_state next;
@@ -131,12 +136,16 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     edge_reserve_explain(&x->reserve, a, t.call->model, t.bound->known_as, error);
     if (a->result->code == PROTO_QUOTA_EXCEEDED)
         exchange_explain_quota(&t, error);
+    if (a->result->code == PROTO_QUOTA_EXCEEDED && a->result->shape == PROTO_SHAPE_empty)
+        edge_error_add(error,
+                       " At most %d rate limits for models or providers can apply to a call.",
+                       CORE_HOLD_TARGET_LIMITS);
     (void)exchange_record_error(x, error);
     if (x->error.status == 401) { /* from now on its holder causes no more work than a stranger */
         edge_keys_forget(x->ctx->keys, &x->request.cred);
         edge_rules_forget(x->view->rules, &x->request.cred);
     }
-    return x->client_gone ? EX_DONE : remedy(x, a->result, false);
+    return x->client_gone ? EX_DONE : remedy(x, a->result);
 }
 
 static enum exchange_state refused_again(struct edge_exchange *x, const struct edge_refusal *lately)
@@ -146,7 +155,7 @@ static enum exchange_state refused_again(struct edge_exchange *x, const struct e
     advise(x, &lately->result, &error);
     (void)exchange_record_error(x, &error);
     x->refusal.code = lately->result.code;
-    return remedy(x, &lately->result, true);
+    return remedy(x, &lately->result);
 }
 
 /* ---- the reserve, and its hold ---- */
@@ -222,7 +231,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     exchange_note_limits(x, a);
     x->refusal.code = a->result->code == PROTO_STALE_CONFIG ? PROTO_OK : a->result->code;
     x->refusal.logged = x->refusal.code != PROTO_OK && x->refusal.code != PROTO_IDEMPOTENT_REPEAT &&
-                        a->index != 0 && !is_tentative(x, a->result);
+                        a->index != 0 && is_counted(x, a->result);
     if (!held)
         return refused(x, a, &error);
     const struct proto_reserved *r = &a->result->body.reserved;

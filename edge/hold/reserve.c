@@ -84,6 +84,8 @@ bool edge_reserve_send(struct edge_reserve *h, const struct edge_reserve_terms *
     const uint32_t level = ledger_client_level(h->ledger);
     if (level >= PROTO_LEVEL_CHILDREN)
         name_providers(terms, &c.body.reserve);
+    if (terms->reroutes && level >= PROTO_LEVEL_RATE_MODELS)
+        c.body.reserve.reroutes_limited = true;
     if (level >= PROTO_LEVEL_LOST_EDGES && terms->leased)
         c.body.reserve.flags |= PROTO_RESERVE_LEASED;
     edge_note_drop(h->note); /* of a reserve that was refused */

@@ -217,8 +217,10 @@ void litellm_put_limit(struct litellm_job *j)
     if (put.rpm != 0 || put.tpm != 0 || put.parallel != 0)
         *LITELLM_COMMAND(j, limit_put) = put;
     else
-        *LITELLM_COMMAND(j, limit_delete) =
-            (struct proto_limit_delete){put.scope, put.subject, put.selector, {"", 0}};
+        *LITELLM_COMMAND(j, limit_delete) = (struct proto_limit_delete){.scope = put.scope,
+                                                                        .subject = put.subject,
+                                                                        .selector = put.selector,
+                                                                        .reason = {"", 0}};
     litellm_submit_if(j, changes);
 }
 

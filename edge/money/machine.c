@@ -109,11 +109,8 @@ static enum edge_money_state remedy(struct step *s, enum edge_remedy_kind from)
     }
 }
 
-/* The edge remembers only refusals by rate limits, and no remedy for money helps against those. */
 static enum edge_money_state on_refused(struct step *s)
 {
-    if (s->event->denial->is_remembered)
-        return remedy(s, EDGE_REMEDY_strict_limit);
     return remedy(s, EDGE_REMEDY_FIRST);
 }
 

@@ -86,7 +86,7 @@
     X(size)    /* Size the call at its target. */                                                  \
     X(replan)  /* Choose a target again, which may be the same one, and size the call. */          \
     X(leave)   /* Go on to the next target. */                                                     \
-    X(reroute) /* The same, because this provider's budget refuses. */                             \
+    X(reroute) /* The same, because this provider's budget or limit refuses. */                    \
     X(reload)  /* Get the org's newer rules. */                                                    \
     X(reprice) /* Wait for newer prices. */                                                        \
     X(wait)    /* Wait for open holds. */                                                          \

@@ -143,10 +143,21 @@ static bool counts_if_refused(const struct edge_try *t)
 
 /* ---- when each remedy applies ---- */
 
+/* Only the ledger knows the limits. A reserve with a raised bound therefore claims unlimited tokens,
+ * which exactly the strict limits refuse. */
+static bool if_strict_limit(const struct facts *f)
+{
+    return f->d->raised && f->d->error->has_limit && f->d->error->limit.needed == UINT32_MAX;
+}
+
 static bool if_other_provider(const struct facts *f)
 {
     const struct edge_error *e = f->d->error;
-    return f->d->announced.reroutes && e->has_budget && e->budget.scope == PROTO_SCOPE_provider;
+    if (!f->d->announced.reroutes)
+        return false;
+    if (proto_provider_is_full(f->d->result))
+        return !if_strict_limit(f);
+    return e->has_budget && e->budget.scope == PROTO_SCOPE_provider;
 }
 
 static bool if_count(const struct facts *f)
@@ -183,13 +194,6 @@ static bool if_lower_bound(const struct facts *f)
 static bool if_smaller_piece(const struct facts *f)
 {
     return f->piece > 0;
-}
-
-/* Only the ledger knows the limits. A reserve with a raised bound therefore claims unlimited tokens,
- * which exactly the strict limits refuse. */
-static bool if_strict_limit(const struct facts *f)
-{
-    return f->d->raised && f->d->error->has_limit && f->d->error->limit.needed == UINT32_MAX;
 }
 
 static bool if_fit_limit(const struct facts *f)
@@ -264,6 +268,7 @@ struct edge_remedy edge_remedy(const struct edge_try *t, const struct edge_denia
         return (struct edge_remedy){.kind = kind, .tokens = f.piece};
     case EDGE_REMEDY_default_bound:
         return (struct edge_remedy){.kind = kind, .tokens = t->bound->default_output};
+    case EDGE_REMEDY_other_provider: /* The caller compares the targets by that bound. */
     case EDGE_REMEDY_fit_limit:
         return (struct edge_remedy){.kind = kind, .tokens = f.for_limit};
     default:
@@ -463,6 +468,8 @@ void edge_remedy_waited(struct edge_constraints *k)
 
 void edge_remedy_leave_target(struct edge_constraints *k)
 {
+    if (k->output == 0) /* The strict limit may bind only the last model or provider. */
+        k->strict = false;
     if (k->wanted_nanos == 0)
         return;
     k->output = k->wanted_nanos = 0;

@@ -33,7 +33,7 @@ enum {
 
 /* In the order in which they are tried. The ledger has tried the cheaper models before it refuses. */
 #define EDGE_REMEDIES(X)                                                                           \
-    X(other_provider) /* This provider's budget refuses, and another one's may not. */             \
+    X(other_provider) /* This provider's budget or limit refuses, and another one's may not. */    \
     X(count)          /* The provider's count of the input may need less money. */                 \
     X(default_bound)  /* Open holds leave no room for all of a raised output bound. */             \
     X(wait)           /* Only open holds keep the call out. */                                     \
@@ -70,7 +70,7 @@ struct edge_remedy {
 struct edge_repeats {
     bool waits;           /* It asks again if only open holds keep it out. */
     int64_t least_amount; /* It asks for less if so much is unspent. 0: it does not. */
-    bool reroutes;        /* It has another target, should this provider's budget refuse. */
+    bool reroutes; /* It has another target, should this provider's budget or limit refuse. */
 };
 
 /* A refused reserve. */
@@ -80,7 +80,6 @@ struct edge_denial {
     struct edge_repeats announced;
     bool raised;        /* The reserve has claimed unlimited tokens for a raised bound. */
     bool failed_before; /* An earlier try has failed, so the client would get that error. */
-    bool is_remembered; /* No reserve was sent, because the ledger has just refused a like one. */
     bool guard_refuses; /* The reserve has only asked whether the guardrails are current. */
 };
 

@@ -376,7 +376,7 @@ void core_apikey_revoke(struct core_machine *m, struct core_command *x, uint32_t
     core_binding_delete(m, x, PROTO_SCOPE_key, number);
     if (core_machine_level(m) >= PROTO_LEVEL_REVOKED_KEYS) {
         core_budget_free_key(m, x, number);
-        core_limit_free_key(m, x, key);
+        core_limit_free_key(m, x, number, key);
     }
 }
 

@@ -2,23 +2,31 @@
  * The names by which budgets know a model. A candidate has up to three: its own, its alias, and that
  * of its price. From PROTO_LEVEL_DATED on, each of them also counts without its date. So a budget for
  * a model binds its dated names, and one for a dated name binds only that. Lists of allowed models do
- * not use these names.
+ * not use these names. Rate limits do (target_limit.h).
  */
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_MODEL_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_MODEL_H
 
 #include "ledger/core/state.h"
 
-enum { CORE_UNDATED_NAMES = 3 };
+enum { CORE_UNDATED_NAMES = 3, CORE_MODEL_NAMES = 4 + CORE_UNDATED_NAMES };
 
 /* Lists the candidate's names without their dates, as far as they are further names. Returns their
  * number. */
 uint32_t core_undated_names(const struct core_machine *m, const struct proto_candidate *c,
                             struct proto_str names[CORE_UNDATED_NAMES]);
+/* Lists the subjects of the scope model that apply to the candidate, each once. Returns their
+ * number. */
+uint32_t core_model_names(const struct core_machine *m, const struct proto_candidate *c,
+                          struct proto_str names[CORE_MODEL_NAMES]);
 /* Returns whether a budget of the scope model with this subject applies to the candidate. */
 bool core_model_has_name(const struct core_machine *m, const struct proto_candidate *c,
                          struct proto_str subject);
-/* Returns whether a pattern of the budget matches a name of the candidate. */
+/* Returns whether one of the n patterns matches a name of the candidate. */
+bool core_patterns_count_model(const struct core_machine *m, uint32_t n,
+                               const struct proto_allowed *patterns,
+                               const struct proto_candidate *c);
+/* The same for the patterns of a budget. */
 bool core_budget_counts_model(const struct core_machine *m, const struct core_budget *b,
                               const struct proto_candidate *c);
 

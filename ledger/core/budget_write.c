@@ -247,17 +247,6 @@ static bool mode_is_valid(const struct proto_budget_put *b)
            (b->limit != PROTO_NO_LIMIT || throttles);
 }
 
-static bool models_are_valid(const struct proto_budget_put *b)
-{
-    size_t bytes = 0;
-    for (uint32_t i = 0; i < b->models.n; i++) {
-        if (b->models.e[i].model.n == 0)
-            return false;
-        bytes += 1 + b->models.e[i].model.n;
-    }
-    return bytes <= PROTO_PATTERNS_BYTES;
-}
-
 static enum proto_code settings_check(const struct proto_budget_put *b)
 {
     const uint8_t *alert = (const uint8_t *)b->alerts.p;
@@ -280,7 +269,7 @@ static bool is_partial(const struct proto_budget_put *b)
 static enum proto_code put_check(const struct proto_command *c)
 {
     const struct proto_budget_put *b = &c->body.budget_put;
-    if (!models_are_valid(b))
+    if (!core_patterns_are_valid(b->models.n, b->models.e))
         return PROTO_MALFORMED;
     if (b->invited && (b->budget != 0 || b->scope != PROTO_SCOPE_member || b->subject == 0))
         return PROTO_MALFORMED;
@@ -424,10 +413,7 @@ static void print_budget(struct proto_text *t, const struct core_budget *b)
     }
     proto_text_put(t, b->forecast_alert ? " forecast_alert" : "");
     struct proto_allowed models[PROTO_MAX_allowed];
-    for (uint32_t i = 0, n = core_models_of_budget(b, models); i < n; i++) {
-        proto_text_put(t, i ? "," : " models=");
-        proto_text_json(t, models[i].model);
-    }
+    core_patterns_print(t, core_models_of_budget(b, models), models);
 }
 
 static bool is_full(const struct core_org *org)

@@ -1,32 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0
- * limit_put, limit_delete. A limit is known by whom it is for. Its number leads from one to the next
- * when they are listed, and names what a customer's has counted.
+ * limit_put, limit_delete. A limit is known by whom it is for, and by its models. Its number leads
+ * from one to the next when they are listed, and names what a customer's has counted.
  */
 #include "ledger/core/limit.h"
 
 #include "ledger/core/access.h"
 #include "ledger/core/budget_write.h"
+#include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/page.h"
-#include "ledger/core/rate.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/rate.h"
+#include "ledger/core/target_limit.h"
 
 #include <sys/param.h>
 
-/* Whom a command is about. */
-struct whom {
-    uint8_t scope;
-    uint32_t subject;
-    struct proto_str selector;
-};
+/* The limit that a limit_put or limit_delete is about. */
+#define ID_OF(v)                                                                                   \
+    ((struct core_limit_id){(v)->scope, (v)->subject, (v)->selector, (v)->models.n, (v)->models.e})
 
-static bool is_wildcard(const struct whom *w)
+static bool is_wildcard(const struct core_limit_id *w)
 {
     return proto_str_eq(w->selector, core_str("*", 1));
 }
 
-static bool is_valid(const struct whom *w)
+static bool is_valid(const struct core_limit_id *w)
 {
+    if (!core_patterns_are_valid(w->models_n, w->models))
+        return false;
     switch (w->scope) {
     case PROTO_SCOPE_org:
         return w->subject == 0 && w->selector.n == 0;
@@ -34,6 +35,8 @@ static bool is_valid(const struct whom *w)
     case PROTO_SCOPE_key:
         return w->subject != 0 && w->selector.n == 0;
     case PROTO_SCOPE_customer:
+    case PROTO_SCOPE_model:
+    case PROTO_SCOPE_provider:
         return w->subject == 0 && w->selector.n > 0;
     case PROTO_SCOPE_member:
         return w->subject != 0 ? w->selector.n == 0 : is_wildcard(w);
@@ -42,19 +45,19 @@ static bool is_valid(const struct whom *w)
     }
 }
 
-static bool has_record(const struct whom *w)
+static bool has_record(const struct core_limit_id *w)
 {
     return w->scope == PROTO_SCOPE_customer || w->scope == PROTO_SCOPE_member;
 }
 
-/* Where the limit stands: that of a customer or member has a record, the others are in that of the
- * org, team or key. */
+/* Where the limit stands: a target limit and that of a customer or member have a record, the others
+ * are in that of the org, team or key. */
 struct place {
-    struct core_limit *limit; /* NULL: a customer or member without one, or no such record */
+    struct core_limit *limit; /* NULL: there is no such record */
     void *record;
 };
 
-static void key_of(struct core_key *k, const struct proto_uuid *org, const struct whom *w)
+static void key_of(struct core_key *k, const struct proto_uuid *org, const struct core_limit_id *w)
 {
     bool wildcard = is_wildcard(w);
     if (w->scope == PROTO_SCOPE_member)
@@ -64,9 +67,13 @@ static void key_of(struct core_key *k, const struct proto_uuid *org, const struc
 }
 
 static struct place place_of(struct core_machine *m, const struct proto_uuid *org_id,
-                             struct core_org *org, const struct whom *w)
+                             struct core_org *org, const struct core_limit_id *w)
 {
     struct place p = {0};
+    if (core_limit_has_target(w)) {
+        struct core_target_limit *l = core_target_limit_get(m, org_id, w);
+        return (struct place){l ? &l->limit : NULL, l};
+    }
     if (!has_record(w)) {
         struct core_limited *l = core_limited_of(m, org_id, org, w->scope, w->subject, &p.record);
         p.limit = l ? &l->limit : NULL;
@@ -84,7 +91,7 @@ static bool is_there(const struct place *p)
 }
 
 /* Finds the limit that a command means. Its selector loses its blanks, unless a limit has them. */
-static struct place find(struct core_machine *m, struct core_command *x, struct whom *w)
+static struct place find(struct core_machine *m, struct core_command *x, struct core_limit_id *w)
 {
     const struct place p = place_of(m, &x->org_id, x->org, w);
     if (is_there(&p))
@@ -101,12 +108,13 @@ const struct core_limit *core_limit_numbered(struct core_machine *m,
         core_get_numbered(m, CORE_TABLE_limit_number, org_id, number);
     if (!s)
         return NULL;
-    const struct whom w = {s->scope, s->subject, core_str(s->selector, s->selector_n)};
+    const struct core_limit_id w = {
+        .scope = s->scope, .subject = s->subject, .selector = core_str(s->selector, s->selector_n)};
     *of = s;
     return place_of(m, org_id, org, &w).limit;
 }
 
-static void print(struct proto_text *t, const struct whom *w, const struct core_limit *l)
+static void print(struct proto_text *t, const struct core_limit_id *w, const struct core_limit *l)
 {
     proto_text_put(t, proto_scope_name(w->scope));
     if (w->subject) {
@@ -124,9 +132,11 @@ static void print(struct proto_text *t, const struct whom *w, const struct core_
     proto_text_uint(t, l->parallel);
     proto_text_put(t, l->strict ? " strict" : "");
     proto_text_put(t, l->skip_cache_reads ? " skip_cache_reads" : "");
+    core_patterns_print(t, w->models_n, w->models);
 }
 
-static bool counts(struct core_machine *m, const struct core_command *x, const struct whom *w)
+static bool counts(struct core_machine *m, const struct core_command *x,
+                   const struct core_limit_id *w)
 {
     return core_budget_scope_counts(m, &x->org_id, w->scope, w->subject);
 }
@@ -137,7 +147,7 @@ PROTO_DEFINE_MERGE(limit_put)
 static enum proto_code put_check(const struct proto_command *c)
 {
     const struct proto_limit_put *v = &c->body.limit_put;
-    const struct whom w = {v->scope, v->subject, v->selector};
+    const struct core_limit_id w = ID_OF(v);
     return core_valid_if(is_valid(&w));
 }
 
@@ -147,16 +157,41 @@ static enum proto_code put_may(struct core_machine *m, const struct core_command
     return v->scope == PROTO_SCOPE_member ? core_access_may_bind(m, x, v->subject) : PROTO_OK;
 }
 
-static void create(struct core_machine *m, struct core_command *x, const struct whom *w,
+static uint32_t count_target_limits(struct core_machine *m, const struct proto_uuid *org,
+                                    const struct core_limit_id *w)
+{
+    const struct core_target_index *index = core_target_limits_of(m, org, w);
+    return index ? index->n : 0;
+}
+
+static bool is_full(struct core_machine *m, const struct core_command *x,
+                    const struct core_limit_id *w)
+{
+    if (core_limit_has_target(w) &&
+        count_target_limits(m, &x->org_id, w) == CORE_TARGET_LIMITS_PER_SUBJECT)
+        return true;
+    return (x->org->live_limits >= CORE_LIMITS_MAX && counts(m, x, w)) ||
+           x->org->limits == UINT32_MAX;
+}
+
+static void create(struct core_machine *m, struct core_command *x, const struct core_limit_id *w,
                    struct place *p)
 {
     struct core_key k;
+    const uint32_t number = ++x->org->limits;
+    x->org->live_limits += counts(m, x, w);
+    if (core_limit_has_target(w)) {
+        struct core_target_limit *l = core_target_limit_add(m, &x->org_id, w, number);
+        *p = (struct place){&l->limit, l};
+        x->org->target_scopes |= (uint16_t)(1U << w->scope);
+        core_touch(m, x->org);
+        return;
+    }
     if (has_record(w)) {
         key_of(&k, &x->org_id, w);
         p->record = p->limit = core_put(m, &k, sizeof *p->limit);
     }
-    p->limit->number = ++x->org->limits;
-    x->org->live_limits += counts(m, x, w);
+    p->limit->number = number;
     x->org->limit_scopes |= (uint16_t)(1U << w->scope);
     core_touch(m, x->org);
     core_key_org_number(&k, CORE_TABLE_limit_number, &x->org_id, p->limit->number);
@@ -170,7 +205,7 @@ static void create(struct core_machine *m, struct core_command *x, const struct 
 static void put_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_limit_put *v = &x->c->body.limit_put;
-    struct whom w = {v->scope, v->subject, v->selector};
+    struct core_limit_id w = ID_OF(v);
     struct place p = find(m, x, &w);
     const bool old = is_there(&p);
     struct proto_limit_put now = {0};
@@ -184,9 +219,7 @@ static void put_run(struct core_machine *m, struct core_command *x)
     enum proto_code code = core_budget_scope_check(m, &x->org_id, v->scope, v->subject);
     if (code == PROTO_OK && now.rpm == 0 && now.tpm == 0 && now.parallel == 0)
         code = PROTO_MALFORMED; /* it would limit nothing */
-    if (code == PROTO_OK && !old &&
-        ((x->org->live_limits >= CORE_LIMITS_MAX && counts(m, x, &w)) ||
-         x->org->limits == UINT32_MAX))
+    if (code == PROTO_OK && !old && is_full(m, x, &w))
         code = PROTO_QUOTA_EXCEEDED;
     if (code != PROTO_OK) {
         core_answer(x, code);
@@ -213,7 +246,7 @@ const struct core_handler core_handle_limit_put = {
 static enum proto_code delete_check(const struct proto_command *c)
 {
     const struct proto_limit_delete *v = &c->body.limit_delete;
-    const struct whom w = {v->scope, v->subject, v->selector};
+    const struct core_limit_id w = ID_OF(v);
     return core_valid_if(is_valid(&w));
 }
 
@@ -223,29 +256,36 @@ static enum proto_code delete_may(struct core_machine *m, const struct core_comm
     return v->scope == PROTO_SCOPE_member ? core_access_may_bind(m, x, v->subject) : PROTO_OK;
 }
 
+static void uncount(struct core_machine *m, struct core_command *x, const struct core_limit_id *w)
+{
+    x->org->live_limits -= counts(m, x, w);
+    if (x->org->live_limits == 0)
+        x->org->limit_scopes = x->org->target_scopes = 0;
+    core_touch(m, x->org);
+}
+
 /* What it has counted stays: open holds still name it. */
-static void drop(struct core_machine *m, struct core_command *x, const struct whom *w,
+static void drop(struct core_machine *m, struct core_command *x, const struct core_limit_id *w,
                  const struct place *p)
 {
     void *by_number = core_get_numbered(m, CORE_TABLE_limit_number, &x->org_id, p->limit->number);
     if (by_number)
         core_drop(m, by_number);
-    if (has_record(w)) {
+    if (core_limit_has_target(w)) {
+        core_target_limit_drop(m, &x->org_id, p->limit->number);
+    } else if (has_record(w)) {
         core_drop(m, p->record);
     } else {
         *p->limit = (struct core_limit){0};
         core_touch(m, p->record);
     }
-    x->org->live_limits -= counts(m, x, w);
-    if (x->org->live_limits == 0)
-        x->org->limit_scopes = 0;
-    core_touch(m, x->org);
+    uncount(m, x, w);
 }
 
 static void delete_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_limit_delete *v = &x->c->body.limit_delete;
-    struct whom w = {v->scope, v->subject, v->selector};
+    struct core_limit_id w = ID_OF(v);
     const struct place p = find(m, x, &w);
     x->reason = v->reason;
     if (!is_there(&p)) {
@@ -261,9 +301,22 @@ static void delete_run(struct core_machine *m, struct core_command *x)
 const struct core_handler core_handle_limit_delete = {
     .check = delete_check, .may = delete_may, .run = delete_run};
 
-void core_limit_free_key(struct core_machine *m, struct core_command *x,
+static struct core_limit_id numbered_id(uint8_t scope, uint32_t subject)
+{
+    return (struct core_limit_id){.scope = scope, .subject = subject, .selector = core_str("", 0)};
+}
+
+bool core_limit_binds_member(struct core_machine *m, const struct proto_uuid *org, uint32_t member)
+{
+    const struct core_limit_id w = numbered_id(PROTO_SCOPE_member, member);
+    return core_limit_of_member(m, org, member) || core_target_limits_of(m, org, &w);
+}
+
+void core_limit_free_key(struct core_machine *m, struct core_command *x, uint32_t number,
                          const struct core_apikey *key)
 {
+    const struct core_limit_id w = numbered_id(PROTO_SCOPE_key, number);
+    x->org->live_limits -= count_target_limits(m, &x->org_id, &w);
     x->org->live_limits -= key->limited.limit.number != 0;
     core_touch(m, x->org);
 }
@@ -271,21 +324,26 @@ void core_limit_free_key(struct core_machine *m, struct core_command *x,
 void core_limit_delete_of(struct core_machine *m, struct core_command *x, uint8_t scope,
                           uint32_t subject)
 {
-    const struct whom w = {scope, subject, core_str("", 0)};
+    const struct core_limit_id w = numbered_id(scope, subject);
     const struct place p = place_of(m, &x->org_id, x->org, &w);
     if (is_there(&p))
         drop(m, x, &w, &p);
+    const struct core_target_index *index = core_target_limits_of(m, &x->org_id, &w);
+    if (!index)
+        return;
+    const struct core_target_index all = *index;
+    for (uint32_t i = 0; i < all.n; i++) {
+        core_target_limit_drop(m, &x->org_id, all.limit[i]);
+        uncount(m, x, &w);
+    }
 }
 
 /* ---- queries ---- */
-static bool limit_row(struct page *p, uint32_t number)
+static struct core_rate_use use_of(struct page *p, const struct core_limit *l,
+                                   const struct core_limit_subject *s)
 {
-    const struct core_limit_subject *s;
-    const struct core_limit *l = core_limit_numbered(p->m, &p->q->org, p->org, number, &s);
-    if (!l)
-        return true;
     const struct core_rate_ref ref = {
-        s->scope, s->scope == PROTO_SCOPE_customer ? number : s->subject, {{0}}};
+        s->scope, s->scope == PROTO_SCOPE_customer ? l->number : s->subject, {{0}}};
     const struct core_rate_ref apart = {.of = CORE_RATE_OF_ORG_APART};
     struct core_rate_use use = core_rate_used(p->m, &p->q->org, p->org, &ref);
     if (s->scope == PROTO_SCOPE_org && l->skip_cache_reads && l->tpm != 0) {
@@ -294,6 +352,12 @@ static bool limit_row(struct page *p, uint32_t number)
         use.calls = MAX(use.calls, own.calls); /* the first rate counts only if it limits */
         use.open = MAX(use.open, own.open);
     }
+    return use;
+}
+
+static struct proto_limit_row row_of(struct page *p, const struct core_limit *l,
+                                     const struct core_limit_subject *s, struct core_rate_use use)
+{
     struct proto_limit_row v = {.scope = s->scope,
                                 .subject = s->subject,
                                 .selector = core_str(s->selector, s->selector_n),
@@ -309,6 +373,33 @@ static bool limit_row(struct page *p, uint32_t number)
                                 .skip_cache_reads = l->skip_cache_reads};
     if (s->scope == PROTO_SCOPE_member)
         v.address = core_user_address(p->m, &p->q->org, s->subject);
+    return v;
+}
+
+static bool target_limit_row(struct page *p, uint32_t number)
+{
+    const struct core_target_limit *l =
+        core_get_numbered(p->m, CORE_TABLE_target_limit, &p->q->org, number);
+    if (!l)
+        return true;
+    const struct core_target_match own = {l, l->of.subject,
+                                          core_str(l->of.selector, l->of.selector_n)};
+    const struct core_rate_ref ref = core_target_rate(&own);
+    struct core_rate_use use = {0};
+    if (!proto_str_eq(own.name, core_str("*", 1)))
+        use = core_rate_used(p->m, &p->q->org, p->org, &ref);
+    struct proto_limit_row v = row_of(p, &l->limit, &l->of, use);
+    v.models.n = core_models_unpack(l->models, l->models_bytes, v.models.e);
+    RETURN_ROW(p, limit_row, &v)
+}
+
+static bool limit_row(struct page *p, uint32_t number)
+{
+    const struct core_limit_subject *s;
+    const struct core_limit *l = core_limit_numbered(p->m, &p->q->org, p->org, number, &s);
+    if (!l)
+        return target_limit_row(p, number);
+    const struct proto_limit_row v = row_of(p, l, s, use_of(p, l, s));
     RETURN_ROW(p, limit_row, &v)
 }
 

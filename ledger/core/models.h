@@ -1,11 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0
- * An API key or a budget can be restricted to a list of models. This file encodes and decodes that
- * list for storage in the ledger. Each model is stored as a length byte followed by its name.
+ * An API key, budget or rate limit can be restricted to a list of models. This file encodes and
+ * decodes that list for storage. Each model is stored as a length byte followed by its name.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MODELS_H
 #define HOLDFAST_LEDGER_CORE_MODELS_H
 
 #include "ledger/core/record.h"
+
+/* Returns whether a budget or rate limit can store these patterns. */
+static inline bool core_patterns_are_valid(uint32_t n, const struct proto_allowed *e)
+{
+    size_t bytes = 0;
+    for (uint32_t i = 0; i < n; i++) {
+        if (e[i].model.n == 0)
+            return false;
+        bytes += 1 + e[i].model.n;
+    }
+    return bytes <= PROTO_PATTERNS_BYTES;
+}
+
+/* Adds the patterns to a text of the audit trail. */
+static inline void core_patterns_print(struct proto_text *t, uint32_t n,
+                                       const struct proto_allowed *e)
+{
+    for (uint32_t i = 0; i < n; i++) {
+        proto_text_put(t, i ? "," : " models=");
+        proto_text_json(t, e[i].model);
+    }
+}
 
 /* Encodes the n models of `e` into `out`, and returns the number of bytes written. */
 static inline size_t core_models_pack(uint32_t n, const struct proto_allowed *e, uint8_t *out)

@@ -5,6 +5,7 @@
 #include "ledger/core/lease.h"
 #include "ledger/core/name.h"
 #include "ledger/core/steps.h"
+#include "ledger/core/target_limit.h"
 #include "proto/tokens.h"
 
 #include <errno.h>
@@ -241,6 +242,40 @@ void core_rate_find(struct core_machine *m, const struct core_subject *s,
     add_numbered(m, s, PROTO_SCOPE_key, s->key, &s->apikey->limited, s->apikey, matches);
 }
 
+static bool has_counted(struct core_machine *m, const struct proto_uuid *org_id,
+                        const struct proto_uuid *released, const struct core_rate_ref *ref)
+{
+    struct core_key k;
+    core_key_org_bytes(&k, CORE_TABLE_tried, org_id, released->b, sizeof released->b);
+    const struct core_tried *tried = core_get(m, &k);
+    if (!tried || m->at.clock_us >= tried->keep_until_us)
+        return false;
+    for (uint32_t i = 0; i < tried->n; i++)
+        if (core_short_hash_eq(&tried->rate[i], &ref->instance))
+            return true;
+    return false;
+}
+
+bool core_rate_match_target(struct core_machine *m, const struct core_subject *s,
+                            const struct proto_candidate *candidate,
+                            const struct proto_uuid *replaced, struct core_rate_matches *matches)
+{
+    struct core_target_matches found;
+    core_target_limits_match(m, s, candidate, &found);
+    for (uint32_t i = 0; i < found.n; i++) {
+        const struct core_target_match *of = &found.e[i];
+        struct core_rate_match match = {.limit = of->limit->limit,
+                                        .ref = core_target_rate(of),
+                                        .instance = of->name,
+                                        .subject = of->subject,
+                                        .scope = of->limit->of.scope,
+                                        .narrowed = of->limit->models_bytes > 0};
+        match.tried = replaced && has_counted(m, &s->org_id, replaced, &match.ref);
+        add(m, s, &match, matches);
+    }
+    return !found.overflow;
+}
+
 /* 0: it is a limit's. */
 static uint32_t budget_of(const struct core_rate_match *match)
 {
@@ -367,8 +402,11 @@ static struct core_rate_ref ref_of(const struct core_hold_rate *counted)
  * another. */
 static bool is_new_call(const struct core_rate_match *match, const struct core_rate_call *call)
 {
-    return !call->counted || match->scope == PROTO_SCOPE_model ||
-           match->scope == PROTO_SCOPE_provider;
+    if (!call->counted)
+        return true;
+    if (match->ref.of == CORE_RATE_OF_TARGET)
+        return !match->tried;
+    return proto_scope_is_target(match->scope);
 }
 
 enum proto_code core_rate_check(struct core_machine *m, const struct core_rate_matches *matches,
@@ -395,7 +433,8 @@ enum proto_code core_rate_check(struct core_machine *m, const struct core_rate_m
         .left = not_negative(worst.left),
         .needed = worst.needed,
         .wait_us = worst.wait_us == INT64_MAX ? 0 : worst.wait_us,
-        .budget = budget_of(worst.match)};
+        .budget = budget_of(worst.match),
+        .narrowed = worst.match->narrowed};
     if (core_machine_level(m) >= PROTO_LEVEL_TOKENS) {
         r->body.limited.strict = worst.match->limit.strict;
         r->body.limited.skip_cache_reads = worst.match->limit.skip_cache_reads;
@@ -441,6 +480,22 @@ void core_rate_hold(struct core_machine *m, const struct core_subject *s,
             (struct core_hold_rate){match->ref, tokens, tokens, (uint32_t)r->step};
         core_hold_rates(h)[i].ref.of |= marks_of(&match->limit, call, tokens);
     }
+}
+
+void core_rate_note_try(struct core_machine *m, const struct proto_uuid *org_id,
+                        const struct proto_uuid *id, const struct core_hold *h)
+{
+    struct core_tried tried = {.keep_until_us = h->created_us + CORE_RATE_STEPS * SECOND_US};
+    for (uint32_t i = 0; i < h->rates && tried.n < CORE_HOLD_TARGET_LIMITS; i++) {
+        const struct core_rate_ref ref = ref_of(&core_hold_rates(h)[i]);
+        if (ref.of == CORE_RATE_OF_TARGET)
+            tried.rate[tried.n++] = ref.instance;
+    }
+    if (tried.n == 0 || m->at.clock_us >= tried.keep_until_us)
+        return;
+    struct core_key k;
+    core_key_org_bytes(&k, CORE_TABLE_tried, org_id, id->b, sizeof id->b);
+    memcpy(core_put(m, &k, sizeof tried), &tried, sizeof tried);
 }
 
 void core_rate_answer(const struct core_rate_matches *matches, struct proto_reserved *r)

@@ -12,6 +12,7 @@
  *
  * At most one limit of each scope applies to a call. The own one of a customer or member takes the
  * place of that of `*`. A member has one rate under both.
+ * The limits on the call's model and provider (target_limit.h) apply in addition.
  * For all calls of an org the operator can set a limit, too; the lower one counts.
  *
  * Tokens are what the reserve expects, and what the extends of a growing hold add. When the call
@@ -56,9 +57,11 @@ struct core_rate_match {
     struct core_rate_place at;
     struct core_rate_use use;
     struct core_rate_ref ref;
-    struct proto_str instance; /* the customer, or the name of a budget's scope; else empty */
+    struct proto_str instance; /* the name, in a scope that has names; else empty */
     uint32_t subject;
     uint8_t scope;
+    bool narrowed; /* The limit has a list of models. */
+    bool tried;    /* This target limit has counted the hold that the reserve replaces. */
 };
 struct core_rate_matches {
     uint32_t n;
@@ -90,6 +93,15 @@ static inline void core_rate_match(struct core_machine *m, const struct core_sub
     if (core_rate_any(s->org))
         core_rate_find(m, s, matches);
 }
+/* Adds the target limits of a candidate. replaced: the id of the released hold that the reserve
+ * replaces, or NULL. Returns false if there are more than CORE_HOLD_TARGET_LIMITS. */
+bool core_rate_match_target(struct core_machine *m, const struct core_subject *s,
+                            const struct proto_candidate *candidate,
+                            const struct proto_uuid *replaced, struct core_rate_matches *matches);
+/* An open hold is released. Notes its target limits until a minute after its reserve, so that they
+ * do not count the call's next try as another call. */
+void core_rate_note_try(struct core_machine *m, const struct proto_uuid *org_id,
+                        const struct proto_uuid *id, const struct core_hold *h);
 /* Adds the budgets of mode throttle that a hold of this amount goes above the soft limits of. Each
  * limits calls a minute, and counts those that were admitted above it (F16). They follow the limits,
  * by their numbers: of equal refusals the first one is answered. */

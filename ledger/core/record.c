@@ -183,6 +183,22 @@ static bool budget_index_fits(const struct core_budget_index *i, size_t vlen)
     return vlen == sizeof *i && i->n <= CORE_BUDGETS_PER_SUBJECT;
 }
 
+static bool target_limit_fits(const struct core_target_limit *l, size_t vlen)
+{
+    return vlen == sizeof *l && l->of.selector_n <= sizeof l->of.selector &&
+           l->models_bytes <= sizeof l->models;
+}
+
+static bool target_index_fits(const struct core_target_index *i, size_t vlen)
+{
+    return vlen == sizeof *i && i->n <= CORE_TARGET_LIMITS_PER_SUBJECT;
+}
+
+static bool tried_fits(const struct core_tried *t, size_t vlen)
+{
+    return vlen == sizeof *t && t->n <= CORE_HOLD_TARGET_LIMITS;
+}
+
 static bool name_fits(const struct core_name *n, size_t vlen)
 {
     return vlen == sizeof *n && n->text_n <= PROTO_NAME_MAX;

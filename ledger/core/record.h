@@ -108,7 +108,10 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   setting       its name                            the machine that has it (setting.h)
  *   write_offs    org                                 its latest ones, by route (write_off.h)
  *   child_write_off  as child                         see record_child.h
- *   restores      -                                   one record: the latest ones (restores.h) */
+ *   restores      -                                   one record: the latest ones (restores.h)
+ *   target_limit  org, number                         a limit on models or a provider (target_limit.h)
+ *   target_index  as budget_index                     -> numbers of the subject's target limits
+ *   tried         org, hold id                        the target limits that counted a released hold */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting, struct core_group, fixed, never)                                   \
     X(2, org, org, lasting, struct core_org, fixed, never)                                         \
@@ -189,10 +192,13 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(77, write_offs, org, lasting, struct core_write_offs, checked, never)                        \
     X(78, child_write_off, org, brief, struct core_child_write_off, fixed, by_time)                \
     X(79, restores, other, lasting, struct core_restores, fixed, never)                            \
-    X(80, setting, other, lasting, struct core_setting, checked, never)
+    X(80, setting, other, lasting, struct core_setting, checked, never)                            \
+    X(81, target_limit, org, lasting, struct core_target_limit, checked, never)                    \
+    X(82, target_index, org, lasting, struct core_target_index, checked, never)                    \
+    X(83, tried, org, brief, struct core_tried, checked, by_time)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 80 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 83 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };
@@ -428,7 +434,9 @@ struct core_org {
     uint16_t provider_budgets; /* as budgets_in_scope */
     uint8_t pad3[6];
     uint8_t ceiling; /* enum proto_ceiling, from PROTO_LEVEL_CEILING on */
-    uint8_t pad[7];
+    uint8_t pad4[1];
+    uint16_t target_scopes; /* as limit_scopes, for target limits (target_limit.h) */
+    uint8_t pad[4];
 };
 
 /* Sums of the transfers since the record was made. unpaid_usage: from writeoff to usage. */
@@ -627,6 +635,25 @@ struct core_limit_subject {
     char selector[PROTO_NAME_MAX];
 };
 
+struct core_target_limit {
+    struct core_limit limit;
+    struct core_limit_subject of;
+    uint32_t models_bytes;                /* 0: it counts all models */
+    uint8_t models[PROTO_PATTERNS_BYTES]; /* as in a budget, but sorted and without repeats */
+};
+
+struct core_target_index {
+    uint32_t n;
+    uint32_t limit[CORE_TARGET_LIMITS_PER_SUBJECT];
+};
+
+struct core_tried {
+    int64_t keep_until_us;
+    uint32_t n;
+    uint8_t pad[4];
+    struct core_short_hash rate[CORE_HOLD_TARGET_LIMITS]; /* core_rate_ref.instance of each */
+};
+
 /* What a rate has counted in a second, and in some seconds in a row. */
 struct __attribute__((packed, aligned(4))) core_rate_step {
     int64_t tokens;
@@ -651,6 +678,8 @@ enum {
     /* From the same level on, a hold adds these bits to `of` in its copy. They name no other rate. */
     CORE_RATE_SKIPS_CACHE = 0x10000, /* the call's cache reads do not count */
     CORE_RATE_UNEXTENDED = 0x20000,  /* its extends do not count */
+    /* From PROTO_LEVEL_RATE_MODELS on: a target limit's rate, which `instance` alone names. */
+    CORE_RATE_OF_TARGET = 0x102,
 };
 struct core_hold_rate {
     struct core_rate_ref ref;
@@ -1134,6 +1163,10 @@ _Static_assert(sizeof(struct core_streak) == 184, "streak record");
 _Static_assert(sizeof(struct core_name) == 144, "name record");
 _Static_assert(sizeof(struct core_limit) == 20, "limit record");
 _Static_assert(sizeof(struct core_limit_subject) == 136, "limit's subject record");
+_Static_assert(sizeof(struct core_target_limit) == 664, "target limit record");
+_Static_assert(sizeof(struct core_target_index) == 132, "target index record");
+_Static_assert(sizeof(struct core_tried) == 272, "tried record");
+_Static_assert(CORE_HOLD_RATES < 64, "core_hold.rates has six bits");
 _Static_assert(sizeof(struct core_limited) == 64, "a limit and its rate: a line of the cache");
 _Static_assert(sizeof(struct core_rate) == 40, "rate record");
 _Static_assert(sizeof(struct core_rate_steps) == 104, "steps record");

@@ -267,6 +267,7 @@ static void print_value(struct proto_text *t, unsigned table, const void *value)
         number(t, "charged", known->charged);
         break;
     case CORE_TABLE_limit:
+    case CORE_TABLE_target_limit: /* It begins with a limit. */
         print_limit(t, value);
         break;
     case CORE_TABLE_rate:

@@ -4,6 +4,7 @@
  */
 #include "ledger/core/charge.h"
 #include "ledger/core/dedup.h"
+#include "ledger/core/rate.h"
 
 static enum proto_code release_check(const struct proto_command *c)
 {
@@ -74,6 +75,8 @@ static void release_hold(struct core_machine *m, struct core_command *x, struct 
     const struct proto_uuid *id = &x->c->body.release.hold;
     struct core_charge nothing = {.command = x->c,
                                   .flags = h->state == CORE_HOLD_OPEN ? 0 : PROTO_FLAG_LATE};
+    if (h->state == CORE_HOLD_OPEN && h->rates > 0)
+        core_rate_note_try(m, &x->org_id, id, h);
     core_charge_pay(m, &x->org_id, x->org, h, id, &nothing);
     struct core_closed *c =
         core_hold_close(m, &x->org_id, h, id, CORE_CLOSED_RELEASED, core_str("", 0));

@@ -36,7 +36,7 @@ struct admission {
     uint32_t chosen;
     struct core_budget_matches budgets; /* of the chosen one */
     struct core_rate_matches rates;
-    uint32_t limits; /* the first ones of these; the others are of budgets */
+    uint32_t limits; /* the first ones of these, which apply to every candidate */
     struct core_rate_call call;
     struct core_closed *replaced; /* a released hold of the same call; NULL: none */
 };
@@ -275,6 +275,14 @@ static inline void match_candidate(struct core_machine *m, const struct proto_re
         core_others_match(m, &a->subject, c, i, &a->budgets);
 }
 
+static bool match_target_limits(struct core_machine *m, const struct proto_reserve *c,
+                                struct admission *a, uint32_t i)
+{
+    const struct proto_candidate model = plain(c, i);
+    const struct proto_uuid *replaced = a->replaced ? &c->replaces : NULL;
+    return core_rate_match_target(m, &a->subject, &model, replaced, &a->rates);
+}
+
 /* A budget that counts only other models gains nothing from a cheaper candidate. */
 static bool downgrades(const struct core_budget_match *match)
 {
@@ -290,8 +298,10 @@ static enum proto_code try(struct core_machine *m, struct core_command *x, struc
     match_candidate(m, &x->c->body.reserve, a, i);
     if (a->budgets.overflow)
         return PROTO_QUOTA_EXCEEDED;
-    enum proto_code code = core_ceilings_check(m, x, &a->path, &a->budgets, a->amount[i]);
     a->rates.n = a->limits;
+    if (x->org->target_scopes != 0 && !match_target_limits(m, &x->c->body.reserve, a, i))
+        return PROTO_QUOTA_EXCEEDED;
+    enum proto_code code = core_ceilings_check(m, x, &a->path, &a->budgets, a->amount[i]);
     core_rate_throttle(m, &a->subject, &a->budgets, a->amount[i], &a->rates);
     if (code == PROTO_OK && a->rates.n > 0)
         code = core_rate_check(m, &a->rates, &x->org_id, &a->call, x->r);
@@ -325,7 +335,7 @@ static enum proto_code choose(struct core_machine *m, struct core_command *x, st
 {
     const struct proto_reserve *c = &x->c->body.reserve;
     enum proto_code code = try(m, x, a, 0);
-    if (c->candidates.n == 1 || a->budgets.overflow)
+    if (c->candidates.n == 1 || code == PROTO_QUOTA_EXCEEDED)
         return code;
     const uint32_t cheaper = find_cheaper(c, a, code != PROTO_OK);
     if (cheaper == 0)
@@ -526,7 +536,8 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     }
     if (a->rates.n > 0) {
         core_rate_hold(m, &a->subject, &a->rates, &a->call, h);
-        if (a->limits > 0 && (c->flags & PROTO_RESERVE_LEASED))
+        const bool has_limit = a->rates.e[0].ref.of != CORE_RATE_OF_BUDGET; /* Limits come first. */
+        if (has_limit && (c->flags & PROTO_RESERVE_LEASED))
             core_lease_begin(m, &x->org_id, id, h);
     }
     core_hold_draw(m, &x->org_id, x->org, h, id, amount);
@@ -566,6 +577,13 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     tell_opened(m, x, a);
 }
 
+static bool is_rerouted(const struct proto_reserve *v, const struct proto_result *r)
+{
+    if (r->shape == PROTO_SHAPE_refused)
+        return v->reroutes && r->body.refused.scope == PROTO_SCOPE_provider;
+    return v->reroutes_limited && proto_provider_is_full(r);
+}
+
 static void refuse(struct core_machine *m, struct core_command *x, const struct admission *a,
                    enum proto_code code)
 {
@@ -574,8 +592,7 @@ static void refuse(struct core_machine *m, struct core_command *x, const struct 
     core_answer_refusal(x, code);
     core_budget_refer_to_lead(m, x, &a->budgets);
     const bool tentative = proto_is_tentative(x->r, v->waits, v->least_amount);
-    const bool rerouted = v->reroutes && x->r->shape == PROTO_SHAPE_refused &&
-                          x->r->body.refused.scope == PROTO_SCOPE_provider;
+    const bool rerouted = is_rerouted(v, x->r);
     const bool counts = !tentative && !rerouted;
     if (x->r->shape == PROTO_SHAPE_refused && (!tentative || rerouted)) {
         core_budget_tell_refusal(m, x, &a->budgets);

@@ -15,7 +15,7 @@ static void free_revoked_keys(struct core_machine *m, struct core_command *x)
         const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, i + 1);
         if (key && key->revoked) {
             core_budget_free_key(m, x, i + 1);
-            core_limit_free_key(m, x, key);
+            core_limit_free_key(m, x, i + 1, key);
         }
     }
 }

@@ -157,16 +157,17 @@ static bool check_mode(struct admin_reader *r, const struct proto_budget_put *b)
     return b->soft_limit <= b->limit || admin_refuse(r, "soft_limit", " is above the limit");
 }
 
-static bool check_models(struct admin_reader *r, const struct proto_budget_put *b)
+bool admin_check_patterns(struct admin_reader *r, const char *noun, uint32_t n,
+                          const struct proto_allowed *patterns)
 {
     uint32_t bytes = 0;
-    for (uint32_t i = 0; i < b->models.n; i++)
-        bytes += 1 + b->models.e[i].model.n;
+    for (uint32_t i = 0; i < n; i++)
+        bytes += 1 + patterns[i].model.n;
     return bytes <= PROTO_PATTERNS_BYTES ||
            admin_refuse(r, "models",
-                        ": the list has %u bytes, and a budget takes at most %d. A pattern such as "
+                        ": the list has %u bytes, and a %s takes at most %d. A pattern such as "
                         "gpt-4* stands for many names",
-                        (unsigned)bytes - 1, PROTO_PATTERNS_BYTES - 1);
+                        (unsigned)bytes - 1, noun, PROTO_PATTERNS_BYTES - 1);
 }
 
 static bool check_team(struct admin_reader *r, const struct proto_budget_put *b)
@@ -188,7 +189,7 @@ static struct proto_str usual_alerts(const struct proto_budget_put *b)
 bool admin_budget_complete(struct admin_reader *r, void *body)
 {
     struct proto_budget_put *b = body, asked = *b;
-    if (!check_models(r, b))
+    if (!admin_check_patterns(r, "budget", b->models.n, b->models.e))
         return false;
     if (!r->find && admin_member(r, "budget"))
         return true; /* a change cannot be checked without the ledger */

@@ -6,10 +6,10 @@
 /* Whose limit it is; put and delete begin with it. */
 #define WHOSE(message)                                                                             \
     ADMIN(message, "scope", scope, NAMED, "whose calls are limited", .name_of = proto_scope_name,  \
-          .words = "org|team|key|customer|member", .must = true),                                  \
+          .words = "org|team|key|customer|member|model|provider", .must = true),                   \
         ADMIN(message, "subject", subject, SUBJECT,                                                \
-              "the team, key, customer or member; * limits each customer, or each member, that "   \
-              "has no limit of its own")
+              "the team, key, customer, member, model or provider; * limits each customer, "       \
+              "member, model or provider that has no limit of its own")
 
 static const struct admin_field put[] = {
     WHOSE(limit_put),
@@ -21,6 +21,9 @@ static const struct admin_field put[] = {
           "tpm"),
     ADMIN(limit_put, "skip_cache_reads", skip_cache_reads, SWITCH,
           "tokens that the provider reads from its cache do not count towards tpm"),
+    ADMIN(limit_put, "models", models, MODELS,
+          "count only these models, together; * in a name stands for any text. Each list has a "
+          "limit of its own"),
     ADMIN_ALWAYS_UPDATES,
     {0}};
 
@@ -38,22 +41,51 @@ static const struct admin_field row[] = {
     ADMIN(limit_row, "running", open, NUMBER, NULL),
     ADMIN_COLUMN(limit_row, skip_cache_reads, SWITCH),
     ADMIN(limit_row, "email", address, SEALED, NULL, .sparse = true),
+    ADMIN_SPARSE(limit_row, models, MODELS),
     {0}};
 
-static const struct admin_field delete[] = {WHOSE(limit_delete), ADMIN_REASON(limit_delete), {0}};
+static const struct admin_field delete[] = {
+    WHOSE(limit_delete),
+    ADMIN(limit_delete, "models", models, MODELS, "the limit's list of models, if it has one"),
+    ADMIN_REASON(limit_delete),
+    {0}};
+
+/* The list ["*"] names the limit for all models, as the empty list does. */
+static bool complete_models(struct admin_reader *r, uint32_t *n, const struct proto_allowed *models)
+{
+    for (uint32_t i = 0; i < *n; i++)
+        if (!proto_str_eq(models[i].model, proto_str_of("*")))
+            return admin_check_patterns(r, "limit", *n, models);
+    *n = 0;
+    return true;
+}
+
+static bool complete_put(struct admin_reader *r, void *body)
+{
+    struct proto_limit_put *v = body;
+    return complete_models(r, &v->models.n, v->models.e);
+}
+
+static bool complete_delete(struct admin_reader *r, void *body)
+{
+    struct proto_limit_delete *v = body;
+    return complete_models(r, &v->models.n, v->models.e);
+}
 
 static const struct admin_operation operations[] = {
     {"put", "Limits calls a minute, tokens a minute, or calls at once.", ADMIN_CHANGE(limit_put),
-     .fields = put,
-     .notes = "The limit holds over all edges together, at once. What is not given stays as it is. "
-              "A call must fit the limits of its org, team, member, key and customer. Calls never "
-              "exceed their limit. Tokens can, unless the limit is strict: a call's are known only "
-              "when it has ended.",
+     .fields = put, .complete = complete_put,
+     .notes =
+         "The limit holds over all edges together, at once. What is not given stays as it is. "
+         "A call must fit the limits of its org, team, member, key, customer, model and "
+         "provider. If a provider's limit is full, the next provider gets the call. Calls never "
+         "exceed their limit. Tokens can, unless the limit is strict: a call's are known only "
+         "when it has ended.",
      .example = "--scope team --subject research --rpm 600"},
     {"list", "Lists the limits, and what they have counted in the last minute.",
      .query = PROTO_QUERY_limits, .row = row, .rows = "limits"},
     {"delete", "Deletes a limit.", .command = PROTO_CMD_limit_delete, .fields = delete,
-     .example = "--scope team --subject research"},
+     .complete = complete_delete, .example = "--scope team --subject research"},
     {0}};
 
 const struct admin_noun admin_limit = {"limit", "Manages limits on calls and tokens a minute.",

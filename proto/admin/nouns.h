@@ -82,6 +82,9 @@ bool admin_read_member(struct admin_reader *r, const struct admin_field *f, void
 /* Returns false. why: follows the member's name, as " is missing". */
 __attribute__((format(printf, 3, 4))) bool admin_refuse(struct admin_reader *r, const char *member,
                                                         const char *why, ...);
+/* Refuses the field `models` if it is too long for a budget or limit, which `noun` names. */
+bool admin_check_patterns(struct admin_reader *r, const char *noun, uint32_t n,
+                          const struct proto_allowed *patterns);
 /* A copy that lives as long as the request. false: refused for lack of memory. */
 bool admin_keep(struct admin_reader *r, const void *bytes, size_t n, struct proto_str *copy);
 /* Makes r->secret with proto_key_make or proto_admin_make. */

@@ -177,6 +177,16 @@ static bool is_about_access(const struct proto_command *c)
     }
 }
 
+static bool limits_target(const struct proto_command *c)
+{
+    const struct proto_limit_put *put = &c->body.limit_put;
+    const struct proto_limit_delete *gone = &c->body.limit_delete;
+    if (c->head.kind == PROTO_CMD_limit_put)
+        return put->models.n > 0 || proto_scope_is_target(put->scope);
+    return c->head.kind == PROTO_CMD_limit_delete &&
+           (gone->models.n > 0 || proto_scope_is_target(gone->scope));
+}
+
 static const char needs_people[] =
     "members, personal keys and budgets for some models need feature "
     "level 5: run 'holdfastctl cluster upgrade'";
@@ -292,6 +302,9 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
     if (level < PROTO_LEVEL_BATCHES && c->head.kind == PROTO_CMD_key_set &&
         c->body.key_set.given >> offsetof(struct proto_key_set_nth, team) != 0)
         return "moving or blocking a key needs feature level 7: run 'holdfastctl cluster upgrade'";
+    if (level < PROTO_LEVEL_RATE_MODELS && limits_target(c))
+        return "limits for models or providers need feature level 18: run 'holdfastctl cluster "
+               "upgrade'";
     if (level < PROTO_LEVEL_TOKENS && c->head.kind == PROTO_CMD_limit_put &&
         c->body.limit_put.skip_cache_reads)
         return "leaving out cache reads needs feature level 8: run 'holdfastctl cluster upgrade'";

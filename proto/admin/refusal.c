@@ -45,7 +45,9 @@ static const struct saying of_commands[] = {
           "new_names in 'org show', at first # a day",
           PROTO_NEW_NAMES)},
     {OF(limit_put, QUOTA_EXCEEDED),
-     SAYS("an organisation can have at most # limits: delete one first", CORE_LIMITS_MAX)},
+     SAYS("an organisation can have at most # limits: delete one first. One subject can have # "
+          "limits for models",
+          CORE_LIMITS_MAX, CORE_TARGET_LIMITS_PER_SUBJECT)},
     {OF(customer_block, QUOTA_EXCEEDED),
      SAYS("an organisation can block at most # customers: unblock one first", CORE_BLOCKED_MAX)},
     {OF(guardrail_put, QUOTA_EXCEEDED),
@@ -140,7 +142,9 @@ static const struct saying of_commands[] = {
      .text = "this customer is not blocked ('customer list' shows all that are)"},
     {OF(adjust, NOT_FOUND),
      .text = "no call of this organisation was settled with this hold in the last 7 days"},
-    {OF(limit_delete, NOT_FOUND), .text = "this subject has no limit ('limit list' shows all)"},
+    {OF(limit_delete, NOT_FOUND),
+     .text = "this subject has no limit ('limit list' shows all). A limit for certain models needs "
+             "its whole list in @models"},
     {OF(guardrail_bind, NOT_FOUND),
      .text = "no guardrail is bound to this subject ('guardrail bindings' shows all)"},
     {OF(guardrail_delete, GUARDRAIL_BOUND),
@@ -208,8 +212,9 @@ static const struct saying of_commands[] = {
     {ANY(PLAN_UNKNOWN), .text = "no such plan, or it is retired ('plan list' shows all)"},
 
     {OF(invite_make, DEACTIVATED),
-     .text = "the identity provider has deactivated this person: activate the person there. If SCIM "
-             "is not used any more, 'member remove' lifts this"},
+     .text =
+         "the identity provider has deactivated this person: activate the person there. If SCIM "
+         "is not used any more, 'member remove' lifts this"},
     /* rights; see also lacking() */
     {OF(key_set, FORBIDDEN),
      .text = "a personal key is in its member's team, and cannot move ('member set --team'). "
@@ -573,6 +578,8 @@ static bool malformed(struct refusal *r, const struct proto_command *c)
         return proto_uuid_none(&c->head.org) && say_text(r, "@uuid is all zeros");
     case PROTO_CMD_limit_put:
     case PROTO_CMD_limit_delete: /* it begins with the same members */
+        if (proto_scope_is_target(c->body.limit_put.scope) && c->body.limit_put.selector.n == 0)
+            return say_text(r, "@subject is empty: which model or provider");
         return c->body.limit_put.scope == PROTO_SCOPE_customer &&
                c->body.limit_put.selector.n == 0 &&
                say_text(r, "@subject is empty: which customer");

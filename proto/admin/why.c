@@ -43,6 +43,7 @@ const struct admin_field *admin_why_fields(unsigned kind)
                                                ADMIN(cause, "rate_limit", limit, SIGNED, NULL),
                                                ADMIN(cause, "rate_left", left, SIGNED, NULL),
                                                ADMIN(cause, "rate_needed", needed, SIGNED, NULL),
+                                               ADMIN(cause, "some_models", narrowed, SWITCH, NULL),
                                                {0}};
     static const struct admin_field credit[] = {
         KIND, NEEDED, ADMIN(cause, "credit_left", limit, MONEY, NULL), {0}};
@@ -176,6 +177,7 @@ static void say_limit(const struct story *s)
     say(s, tokens ? " token" : " call");
     say(s, c->limit == 1 ? "" : "s");
     say(s, s->code == PROTO_LIMIT_PARALLEL ? " at once" : " a minute");
+    say(s, c->narrowed ? " for some models" : "");
     if (c->budget != 0)
         say_number(s, " above the soft limit of budget ", c->budget);
     say_number(s, ", left ", c->left);

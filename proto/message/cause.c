@@ -41,6 +41,7 @@ static struct proto_cause of_limit(const struct proto_limited *l)
                                 .subject = l->subject,
                                 .instance = l->instance,
                                 .budget = l->budget,
+                                .narrowed = l->narrowed,
                                 .limit = l->limit,
                                 .left = l->left,
                                 .needed = l->needed};

@@ -35,7 +35,7 @@ enum proto_cause_kind { PROTO_CAUSES(X) };
  *   label     is the name of the budget or guardrail.
  *   window    is the budget's period, such as a day.
  *   shared    says that the budget tracks too many names, so new names share one counter.
- *   narrowed  says that the budget applies only to some models.
+ *   narrowed  says that the budget or rate limit applies only to some models.
  *   detector  is the guardrail's detector, as 1 + enum proto_detector.
  *
  * These fields describe the moment of the refusal:

@@ -6,6 +6,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_TENTATIVE_H
 #define HOLDFAST_PROTO_MESSAGE_TENTATIVE_H
 
+#include "proto/budget.h"
 #include "proto/result.h"
 
 /* Returns what would be left if the running calls cost nothing. 0 if `r` is no refusal for money. */
@@ -42,6 +43,14 @@ static inline bool proto_is_tentative(const struct proto_result *r, bool waits,
     if (proto_only_holds_refuse(r))
         return waits;
     return least_amount > 0 && proto_unspent(r) >= least_amount;
+}
+
+/* Returns whether a provider's rate limit has refused. With reserve.reroutes_limited, the ledger
+ * does not count that refusal either. */
+static inline bool proto_provider_is_full(const struct proto_result *r)
+{
+    return r->shape == PROTO_SHAPE_limited && r->body.limited.scope == PROTO_SCOPE_provider &&
+           r->body.limited.budget == 0;
 }
 
 #endif

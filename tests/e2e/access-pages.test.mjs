@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { join as joinPath } from 'node:path';
 import test from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
-import { DESKTOP, WITH_DASHBOARD, assertAccessible, launchBrowser } from './lib/dashboard.mjs';
+import { DESKTOP, WITH_DASHBOARD, assertAccessible, launchBrowser, pressButton } from './lib/dashboard.mjs';
 import { join } from './lib/people.mjs';
 import { Tenant, importPrices, priced } from './lib/tenant.mjs';
 
@@ -34,7 +34,7 @@ test('the pages set lists of models, blocks and the limits of members', async (t
     }
 
     async function act(/** @type {string} */ button, /** @type {() => Promise<unknown>} */ fill = async () => {}) {
-        await page.getByRole('button', { name: button, exact: true }).click();
+        await pressButton(page, button);
         await dialog.waitFor();
         await fill();
         await dialog.locator('.actions button').last().click();
@@ -65,6 +65,19 @@ test('the pages set lists of models, blocks and the limits of members', async (t
     });
     await act('Edit Each member', () => dialog.getByLabel('Calls a minute').fill('7'));
     await shows('7 each');
+    for (const label of ['Each member', 'Provider']) {
+        await act('New limit', async () => {
+            await dialog.getByLabel('Applies to').selectOption({ label });
+            await dialog.getByLabel('Only these models').fill('b-1, a-*');
+            await dialog.getByLabel('Calls a minute').fill('2');
+        });
+    }
+    await act('Edit Each provider: a-*, b-1', () => dialog.getByLabel('Calls a minute').fill('3'));
+    await shows('3 each');
+    await look('limits');
+    await act('Delete Each member: a-*, b-1');
+    const [general, ofProviders, ...others] = (await acme.ctl('limit', 'list')).limits;
+    assert.deepEqual([general.rpm, general.models, ofProviders.rpm, ofProviders.models, others], [7, [], 3, ['a-*', 'b-1'], []]);
 
     await be(mia, 'models?show=all');
     await shows('Not allowed for you');

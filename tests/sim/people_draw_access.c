@@ -93,7 +93,8 @@ void draw_operator_list(const struct draw *x)
     x->c->body.org_set.given = BIT(org_set, models);
 }
 
-void draw_limit_delete(const struct draw *x)
+/* limit_put begins with the same fields. */
+static void draw_limited_member(const struct draw *x)
 {
     struct proto_limit_delete *v = &x->c->body.limit_delete;
     const struct shadow_login *sender = send_by_anyone(x);
@@ -102,10 +103,24 @@ void draw_limit_delete(const struct draw *x)
     v->selector = proto_str_of((v->subject == 0) != rare(x, 30) ? "*" : "");
 }
 
+static uint32_t draw_limited_models(const struct draw *x, struct proto_allowed *models)
+{
+    models[0].model = proto_str_of("model-a*");
+    return shadow_level(x->d->s) >= 18 && rare(x, 3);
+}
+
+void draw_limit_delete(const struct draw *x)
+{
+    struct proto_limit_delete *v = &x->c->body.limit_delete;
+    draw_limited_member(x);
+    v->models.n = draw_limited_models(x, v->models.e);
+}
+
 void draw_limit_put(const struct draw *x)
 {
     struct proto_limit_put *v = &x->c->body.limit_put;
-    draw_limit_delete(x); /* both begin with the same fields */
+    draw_limited_member(x);
+    v->models.n = draw_limited_models(x, v->models.e);
     v->rpm = below(x, 4);
     v->tpm = rare(x, 3) ? 1 + below(x, 3000) : 0;
     v->parallel = rare(x, 3) ? 1 + below(x, 6) : 0;

@@ -233,6 +233,8 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
+    if (key[0] >= CORE_TABLE_target_limit && key[0] <= CORE_TABLE_tried)
+        return level < 18;
     if (key[0] == CORE_TABLE_restores)
         return level < 16;
     if (key[0] == CORE_TABLE_write_offs || key[0] == CORE_TABLE_child_write_off ||
@@ -267,6 +269,9 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
     if (c->head.kind == PROTO_CMD_org_set && org->ceiling != 0)
+        return 18;
+    if (shadow_limits_target(c) ||
+        (c->head.kind == PROTO_CMD_reserve && c->body.reserve.reroutes_limited))
         return 18;
     if (c->head.kind == PROTO_CMD_settle && settle->source == PROTO_COST_HOLD)
         return 18;

@@ -44,7 +44,8 @@ enum {
     SHADOW_BINDING = 16, /* lines of one model that are not replaced */
     SHADOW_LINES = 40,
     SHADOW_NAMES = 40, /* under `*` budgets, of an org */
-    SHADOW_RATES = 6 + SHADOW_LINES,
+    SHADOW_TARGETS = 16, /* limits of one call that depend on its model or provider */
+    SHADOW_RATES = 6 + SHADOW_TARGETS + SHADOW_LINES,
     SHADOW_CLAIMS = 24,
     SHADOW_ALERTS = 2000,
     SHADOW_CHANNELS = 100,
@@ -148,6 +149,7 @@ struct shadow_limit {
     struct shadow_name selector;
     int64_t rpm, tpm, parallel;
     bool strict, skips; /* skips: cache reads */
+    struct shadow_patterns models;
 };
 
 /* A limit that applies to a call; 0: that of the whole org, and the operator's. name: the customer,
@@ -160,6 +162,7 @@ struct shadow_rate {
     bool apart, strict, skips;
     int64_t first; /* the tokens that the reserve counts */
     bool each_try; /* counts a hold that replaces another one, too */
+    bool of_target; /* Its limit depends on the model or provider. */
 };
 
 /* A call's tokens, as its reserve or an extend said. */
@@ -618,6 +621,13 @@ void shadow_rates_answer(const struct shadow *s, const struct shadow_hold *h,
 void shadow_rates_claim(const struct shadow *s, struct shadow_hold *h, int64_t tokens);
 /* The call has ended. c: its settle; NULL: it was released. */
 void shadow_rates_end(const struct shadow *s, struct shadow_hold *h, const struct proto_settle *c);
+/* Adds the limits that depend on the candidate. Returns false if they are too many. */
+bool shadow_target_rates(const struct shadow *s, unsigned org, uint32_t key,
+                         const struct proto_reserve *c, uint32_t candidate,
+                         const struct shadow_hold *replaced, struct shadow_rate *rate, unsigned *n);
+/* Whether a limit_put or limit_delete is about such a limit. */
+bool shadow_limits_target(const struct proto_command *c);
+struct shadow_patterns shadow_patterns_of(uint32_t n, const struct proto_allowed *models);
 /* limit_put, limit_delete. */
 void shadow_limit(struct shadow *s, unsigned org, const struct proto_command *c,
                   struct proto_result *r);

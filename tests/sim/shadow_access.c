@@ -105,8 +105,7 @@ static void take_list(struct shadow_bars *bars, bool given, struct proto_str lis
 
 static void erase(struct shadow_org *o, uint32_t user)
 {
-    struct shadow_limit *limit = limit_of(o, user);
-    if (limit)
+    for (struct shadow_limit *limit; (limit = limit_of(o, user)) != NULL;)
         limit->live = false;
     o->access.member[user].models[0] = '\0';
 }

@@ -187,11 +187,11 @@ static int by_text(const void *a, const void *b)
     return strcmp(a, b);
 }
 
-static struct shadow_patterns patterns_of(const struct proto_budget_put *c)
+struct shadow_patterns shadow_patterns_of(uint32_t n, const struct proto_allowed *models)
 {
     struct shadow_patterns p = {0};
-    for (uint32_t i = 0; i < c->models.n; i++) {
-        const struct shadow_name name = shadow_name_of(c->models.e[i].model);
+    for (uint32_t i = 0; i < n; i++) {
+        const struct shadow_name name = shadow_name_of(models[i].model);
         unsigned k = 0;
         while (k < p.n && strcmp(p.pattern[k], name.s) != 0)
             k++;
@@ -262,7 +262,7 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
                               .rpm = c->rpm,
                               .status = c->status ? c->status : 402,
                               .alerts = c->alerts.n,
-                              .models = patterns_of(c),
+                              .models = shadow_patterns_of(c->models.n, c->models.e),
                               .forecast_alert = c->forecast_alert};
     bool renamed;
     memcpy(b.alert_at, c->alerts.p, c->alerts.n);

@@ -571,6 +571,20 @@ static void make_raise(unsigned org)
     send(&c);
 }
 
+static void add_target(struct proto_limit_put *v)
+{
+    static const char *const patterns[] = {"model-a*", "model-b", "fast"};
+    static const char *const subjects[] = {"model-a", "fast", "*", "azure", "openai"};
+    v->models.n = (uint32_t)rnd(3);
+    for (uint32_t i = 0; i < v->models.n; i++)
+        v->models.e[i].model = pick(patterns, 3);
+    if (v->models.n > 0 && !one_in(3))
+        return;
+    v->scope = one_in(2) ? PROTO_SCOPE_model : PROTO_SCOPE_provider;
+    v->subject = 0;
+    v->selector = pick_name(v->scope == PROTO_SCOPE_model ? subjects : subjects + 2, 3);
+}
+
 /* Small ones: a minute sees about ten reserves. */
 static void make_limit(unsigned org)
 {
@@ -592,11 +606,15 @@ static void make_limit(unsigned org)
     v.skip_cache_reads = later_field(8);
     if (!one_in(4))
         v.given = 256 | (v.given ? v.given : 127);
-    if (c.head.kind == PROTO_CMD_limit_put)
+    if (shadow_level(&w.shadow) >= 17 && later_field(18))
+        add_target(&v);
+    if (c.head.kind == PROTO_CMD_limit_put) {
         c.body.limit_put = v;
-    else
+    } else {
         c.body.limit_delete = (struct proto_limit_delete){
             .scope = v.scope, .subject = v.subject, .selector = v.selector, .reason = v.selector};
+        memcpy(&c.body.limit_delete.models, &v.models, sizeof v.models);
+    }
     if (w.shadow.org[org].limits + BATCH < SHADOW_LIMITS && !only_credit_binds(org))
         send(&c);
 }

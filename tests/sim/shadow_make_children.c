@@ -219,6 +219,7 @@ void add_providers(struct proto_reserve *v)
     for (uint32_t i = 0; i < v->candidates.n; i++)
         v->candidates.e[i].provider = any_provider();
     v->reroutes = one_in(2);
+    v->reroutes_limited = v->reroutes && shadow_level(&w.shadow) >= 18 && !one_in(4);
 }
 
 void limit_provider(struct proto_budget_put *v)

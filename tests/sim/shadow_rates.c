@@ -37,10 +37,26 @@ static int64_t tokens_of(const struct shadow_hold *h, const struct shadow_rate *
     return count;
 }
 
+static bool are_alike(const struct shadow_limit *a, const struct shadow_limit *b)
+{
+    return a->scope == b->scope && memcmp(&a->models, &b->models, sizeof a->models) == 0;
+}
+
+/* A subject has one count for each list of models, whichever limit has applied. */
+static bool is_same_target(const struct shadow_org *o, const struct shadow_rate *a,
+                           const struct shadow_rate *b)
+{
+    const struct shadow_limit *of_a = &o->limit[a->limit], *of_b = &o->limit[b->limit];
+    return a->of_target && b->of_target && are_alike(of_a, of_b) && a->member == b->member &&
+           (a->member || of_a->subject == of_b->subject) && strcmp(a->name.s, b->name.s) == 0;
+}
+
 /* Whether rate k of the hold is this one. */
-static bool is_same(const struct shadow_hold *h, unsigned k, unsigned org,
+static bool is_same(const struct shadow *s, const struct shadow_hold *h, unsigned k, unsigned org,
                     const struct shadow_rate *rate)
 {
+    if (rate->of_target || h->rate[k].of_target)
+        return h->org == org && is_same_target(&s->org[org], &h->rate[k], rate);
     return h->org == org && h->rate[k].member == rate->member &&
            (rate->member || h->rate[k].limit == rate->limit) && h->rate[k].apart == rate->apart &&
            h->rate[k].budget == rate->budget && strcmp(h->rate[k].name.s, rate->name.s) == 0;
@@ -53,7 +69,8 @@ static int64_t missed(const struct shadow *s, unsigned org, const struct shadow_
     for (unsigned i = 0; i < s->holds; i++) {
         const struct shadow_hold *h = &s->hold[i];
         for (unsigned k = 0; k < h->rates; k++)
-            n += shadow_has_lease(h) && h->missed_us != 0 && !h->lapsed && is_same(h, k, org, rate);
+            n += shadow_has_lease(h) && h->missed_us != 0 && !h->lapsed &&
+                 is_same(s, h, k, org, rate);
     }
     return n;
 }
@@ -66,7 +83,7 @@ static void tally(const struct shadow *s, unsigned org, const struct shadow_rate
     for (unsigned i = 0; i < s->holds; i++) {
         const struct shadow_hold *h = &s->hold[i];
         for (unsigned k = 0; k < h->rates; k++) {
-            if (!is_same(h, k, org, rate))
+            if (!is_same(s, h, k, org, rate))
                 continue;
             *calls += (!h->replaces || h->rate[k].each_try) && counts(h->created_us, second);
             *tokens += tokens_of(h, &h->rate[k], second);
@@ -75,20 +92,28 @@ static void tally(const struct shadow *s, unsigned org, const struct shadow_rate
     }
 }
 
-static uint32_t find(const struct shadow_org *o, unsigned scope, uint32_t subject, const char *name)
+static uint32_t find_for(const struct shadow_org *o, unsigned scope, uint32_t subject,
+                         const char *name, const struct shadow_patterns *models)
 {
     for (uint32_t i = 1; i <= o->limits; i++)
         if (o->limit[i].live && o->limit[i].scope == scope && o->limit[i].subject == subject &&
-            strcmp(o->limit[i].selector.s, name) == 0)
+            strcmp(o->limit[i].selector.s, name) == 0 &&
+            memcmp(&o->limit[i].models, models, sizeof *models) == 0)
             return i;
     return 0;
+}
+
+static uint32_t find(const struct shadow_org *o, unsigned scope, uint32_t subject, const char *name)
+{
+    static const struct shadow_patterns all;
+    return find_for(o, scope, subject, name, &all);
 }
 
 /* Also a deleted one. */
 static uint32_t any(const struct shadow_org *o, unsigned scope, uint32_t subject)
 {
     for (uint32_t i = 1; i <= o->limits; i++)
-        if (o->limit[i].scope == scope && o->limit[i].subject == subject)
+        if (o->limit[i].scope == scope && o->limit[i].subject == subject && !o->limit[i].models.n)
             return i;
     return 0;
 }
@@ -189,6 +214,83 @@ void shadow_rates(const struct shadow *s, unsigned org, uint32_t key, const stru
     }
 }
 
+static bool has_target(unsigned scope, unsigned models)
+{
+    return models > 0 || scope == PROTO_SCOPE_model || scope == PROTO_SCOPE_provider;
+}
+
+static bool is_default(const struct shadow_limit *l)
+{
+    return strcmp(l->selector.s, "*") == 0;
+}
+
+/* Whether the limit is for the call's subject in its scope. Notes that subject in *rate. */
+static bool is_for(const struct shadow *s, const struct shadow_org *o, const struct shadow_limit *l,
+                   uint32_t key, struct proto_str customer, const struct proto_candidate *model,
+                   struct shadow_rate *rate)
+{
+    switch (l->scope) {
+    case PROTO_SCOPE_org:
+        return true;
+    case PROTO_SCOPE_team:
+        return l->subject == o->key[key].team;
+    case PROTO_SCOPE_key:
+        return l->subject == key;
+    case PROTO_SCOPE_member:
+        rate->member = o->key[key].user;
+        return rate->member && (is_default(l) || l->subject == rate->member);
+    case PROTO_SCOPE_customer:
+        rate->name = shadow_name_of(shadow_trim(s, customer));
+        break;
+    case PROTO_SCOPE_provider:
+        rate->name = shadow_name_of(model->provider);
+        break;
+    default:
+        rate->name = shadow_name_of(shadow_undated(s, shadow_trim(s, model->model)));
+        if (!is_default(l) && shadow_is_model(s, &l->selector, model))
+            rate->name = l->selector;
+    }
+    return rate->name.s[0] && (is_default(l) || strcmp(l->selector.s, rate->name.s) == 0);
+}
+
+static bool has_counted(const struct shadow *s, const struct shadow_hold *released,
+                        const struct shadow_rate *rate)
+{
+    if (!released || !released->ended_us || s->clock_us - released->created_us >= 60 * US)
+        return false;
+    for (unsigned k = 0; k < released->rates; k++)
+        if (is_same(s, released, k, released->org, rate))
+            return true;
+    return false;
+}
+
+bool shadow_target_rates(const struct shadow *s, unsigned org, uint32_t key,
+                         const struct proto_reserve *c, uint32_t candidate,
+                         const struct shadow_hold *replaced, struct shadow_rate *rate, unsigned *n)
+{
+    const struct shadow_org *o = &s->org[org];
+    const struct proto_candidate model = shadow_plain(c, candidate);
+    const unsigned most = *n + SHADOW_TARGETS;
+    for (uint32_t i = 1; i <= o->limits; i++) {
+        const struct shadow_limit *l = &o->limit[i];
+        if (!l->live || !has_target(l->scope, l->models.n))
+            continue;
+        struct shadow_rate one = {.limit = i, .of_target = true}, unused;
+        bool applies = is_for(s, o, l, key, c->customer, &model, &one) &&
+                       shadow_counts_model(s, &(struct shadow_budget){.models = l->models}, &model);
+        for (uint32_t k = 1; applies && is_default(l) && k <= o->limits; k++)
+            if (k != i && o->limit[k].live && are_alike(l, &o->limit[k]))
+                applies = !is_for(s, o, &o->limit[k], key, c->customer, &model, &unused);
+        if (!applies)
+            continue;
+        if (*n == most)
+            return false;
+        one.each_try = !has_counted(s, replaced, &one);
+        add(o, one, c, rate, n);
+    }
+    return true;
+}
+
 /* Seconds until the call fits; the first full second in which it does. */
 static int64_t wait_us(const struct shadow *s, unsigned org, const struct shadow_rate *rate,
                        int64_t room, bool of_tokens)
@@ -211,6 +313,8 @@ static struct proto_str name_of(const struct shadow *s, unsigned org,
         return proto_str_of(s->org[org].key[l->subject].label.s);
     if (strcmp(rate->name.s, SHADOW_SHARED) == 0 || l->scope == PROTO_SCOPE_member)
         return proto_str_of("");
+    if (rate->of_target)
+        return proto_str_of(rate->name.s);
     if (rate->budget > 0)
         return proto_str_of(rate->name.s[0] ? rate->name.s
                                             : s->org[org].budget[rate->budget].selector.s);
@@ -260,6 +364,7 @@ unsigned shadow_rates_check(const struct shadow *s, unsigned org, const struct p
                                                      .budget = rate[i].budget};
             r->body.limited.strict = shadow_level(s) >= 8 && l->strict;
             r->body.limited.skip_cache_reads = l->skips;
+            r->body.limited.narrowed = l->models.n > 0;
         }
     }
     return longest < 0 ? PROTO_OK : r->code;
@@ -309,15 +414,29 @@ void shadow_rates_end(const struct shadow *s, struct shadow_hold *h, const struc
     h->ended_us = s->clock_us;
 }
 
+static struct shadow_patterns models_in(const struct proto_command *c)
+{
+    if (c->head.kind == PROTO_CMD_limit_put)
+        return shadow_patterns_of(c->body.limit_put.models.n, c->body.limit_put.models.e);
+    return shadow_patterns_of(c->body.limit_delete.models.n, c->body.limit_delete.models.e);
+}
+
+bool shadow_limits_target(const struct proto_command *c)
+{
+    return (c->head.kind == PROTO_CMD_limit_put || c->head.kind == PROTO_CMD_limit_delete) &&
+           has_target(c->body.limit_put.scope, models_in(c).n);
+}
+
 void shadow_limit(struct shadow *s, unsigned org, const struct proto_command *c,
                   struct proto_result *r)
 {
     const struct proto_limit_put *v = &c->body.limit_put; /* limit_delete begins like it */
     struct shadow_org *o = &s->org[org];
     struct shadow_name name = shadow_name_of(v->selector);
-    if (!find(o, v->scope, v->subject, name.s))
+    const struct shadow_patterns models = models_in(c);
+    if (!find_for(o, v->scope, v->subject, name.s, &models))
         name = shadow_name_of(shadow_trim(s, v->selector));
-    uint32_t i = find(o, v->scope, v->subject, name.s);
+    uint32_t i = find_for(o, v->scope, v->subject, name.s, &models);
     if (c->head.kind == PROTO_CMD_limit_delete) {
         shadow_code(r, i ? PROTO_OK : PROTO_NOT_FOUND);
         o->limit[i].live = false;
@@ -341,6 +460,7 @@ void shadow_limit(struct shadow *s, unsigned org, const struct proto_command *c,
                                .scope = v->scope,
                                .subject = v->subject,
                                .selector = name,
+                               .models = models,
                                .rpm = all || v->given & 8 ? v->rpm : old->rpm,
                                .tpm = all || v->given & 16 ? v->tpm : old->tpm,
                                .parallel = all || v->given & 32 ? v->parallel : old->parallel,
@@ -350,8 +470,8 @@ void shadow_limit(struct shadow *s, unsigned org, const struct proto_command *c,
         shadow_code(r, PROTO_MALFORMED);
         return;
     }
-    if (i == 0 && v->scope != PROTO_SCOPE_customer) /* what it counted before it was deleted */
-        i = any(o, v->scope, v->subject);
+    if (i == 0 && v->scope != PROTO_SCOPE_customer && !shadow_limits_target(c))
+        i = any(o, v->scope, v->subject); /* what it counted before it was deleted */
     if (i == 0)
         i = ++o->limits;
     if (i == SHADOW_LIMITS)

@@ -34,6 +34,8 @@ static unsigned results[PROTO_CMD_MAX][PROTO_CODE_COUNT];
     X(child_holds)                                                                                 \
     X(tool_holds)                                                                                  \
     X(child_refuses)                                                                               \
+    X(limit_of_provider_refuses)                                                                   \
+    X(narrowed_limit_refuses)                                                                      \
     X(provider_refuses)                                                                            \
     X(kept_in_child)                                                                               \
     X(kept_in_key)                                                                                 \
@@ -203,6 +205,10 @@ void reach_note(const struct proto_command *c, const struct proto_result *r)
     seen.reserve_whose_maker_left += r->shape == PROTO_SHAPE_reserved &&
                                      r->body.reserved.member >= PROTO_KEY_ALONE &&
                                      !r->body.reserved.child;
+    if (r->shape == PROTO_SHAPE_limited && r->body.limited.budget == 0) {
+        seen.limit_of_provider_refuses += r->body.limited.scope == PROTO_SCOPE_provider;
+        seen.narrowed_limit_refuses += r->body.limited.narrowed;
+    }
     if (r->shape == PROTO_SHAPE_limited && r->body.limited.scope == PROTO_SCOPE_member) {
         seen.member_budget_throttles += r->body.limited.budget != 0;
         seen.limit_of_member_refuses += r->body.limited.budget == 0;

@@ -171,8 +171,10 @@ static unsigned consider(struct shadow *s, unsigned org, uint32_t key,
     ch->chosen = i;
     if (!shadow_collect(s, org, key, c, i, ch->line, &ch->n))
         return PROTO_QUOTA_EXCEEDED;
-    unsigned code = shadow_check_tree(s, org, ch->child, ch->line, ch->n, amount, false, r);
     shadow_rates(s, org, key, c, ch->rate, &ch->rates);
+    if (!shadow_target_rates(s, org, key, c, i, ch->replaced, ch->rate, &ch->rates))
+        return PROTO_QUOTA_EXCEEDED;
+    unsigned code = shadow_check_tree(s, org, ch->child, ch->line, ch->n, amount, false, r);
     shadow_throttle(ch->line, ch->n, amount, ch->rate, &ch->rates);
     if (code == PROTO_OK)
         code = shadow_rates_check(s, org, c, ch->rate, ch->rates, ch->replaced != NULL, r);
@@ -364,6 +366,9 @@ static void count_refusal(struct shadow *s, unsigned org, const struct proto_res
     const bool rerouted = v->reroutes && r->shape == PROTO_SHAPE_refused &&
                           r->body.refused.scope == PROTO_SCOPE_provider;
     shadow_seen.call_rerouted += rerouted;
+    if (v->reroutes_limited && r->shape == PROTO_SHAPE_limited && !r->body.limited.budget &&
+        r->body.limited.scope == PROTO_SCOPE_provider)
+        return;
     if (!rerouted && asks_again(v, r))
         return;
     shadow_look_refused(s, ch->line, ch->n, r);

@@ -455,6 +455,8 @@ static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_
     if (rpc->version < PROTO_LEVEL_LEAVERS &&
         (r.shape == PROTO_SHAPE_stopped || r.shape == PROTO_SHAPE_unlisted))
         r.shape = PROTO_SHAPE_empty;
+    if (rpc->version < PROTO_LEVEL_RATE_MODELS && r.shape == PROTO_SHAPE_limited)
+        r.body.limited.narrowed = false;
     if (rpc->version < PROTO_LEVEL_TOKENS && r.shape == PROTO_SHAPE_limited)
         r.body.limited.strict = r.body.limited.skip_cache_reads = false;
     if (rpc->version < PROTO_LEVEL_TOKENS && r.shape == PROTO_SHAPE_short_of)

@@ -109,8 +109,8 @@ static void F47_what_is_wrong_is_named(void **state)
     assert_string_equal(read("team", "create", "{}"), "/name is missing");
     assert_string_equal(read("team", "create", "{\"name\": \"\"}"),
                         "/name: expected 1 to 128 bytes of UTF-8 without control characters");
-    assert_string_equal(read("limit", "put", "{\"scope\": \"model\"}"),
-                        "/scope: expected org, team, key, customer or member");
+    assert_string_equal(read("limit", "put", "{\"scope\": \"agent\"}"),
+                        "/scope: expected org, team, key, customer, member, model or provider");
     assert_string_equal(read("limit", "put", "{\"scope\": \"key\"}"),
                         "/subject is missing: which key");
     assert_string_equal(read("limit", "put", "{\"scope\": \"org\", \"subject\": \"x\"}"),

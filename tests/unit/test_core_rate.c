@@ -3,6 +3,7 @@
  * (tests/sim) tries all combinations; here are the cases that its figures hide.
  */
 #include "core_rig.h"
+#include "ledger/core/state.h"
 
 enum { KEY = 100 };
 
@@ -11,8 +12,8 @@ static unsigned limit(struct rig *g, unsigned scope, const char *customer, uint3
 {
     struct proto_command c = command(g, PROTO_CMD_limit_put);
     bool numbered = scope == PROTO_SCOPE_team || scope == PROTO_SCOPE_key;
-    c.body.limit_put = (struct proto_limit_put){
-        (uint8_t)scope, numbered, S(customer), rpm, tpm, parallel, false, 0, false};
+    c.body.limit_put = (struct proto_limit_put){(uint8_t)scope, numbered, S(customer), rpm,   tpm,
+                                                parallel,       false,    0,           false, {0}};
     return apply(g, &c);
 }
 
@@ -25,7 +26,7 @@ static void strict_tokens(struct rig *g, uint32_t tpm)
 {
     struct proto_command c = command(g, PROTO_CMD_limit_put);
     c.body.limit_put =
-        (struct proto_limit_put){PROTO_SCOPE_key, 1, S(""), 0, tpm, 0, true, 0, false};
+        (struct proto_limit_put){PROTO_SCOPE_key, 1, S(""), 0, tpm, 0, true, 0, false, {0}};
     assert_int_equal(apply(g, &c), PROTO_OK);
 }
 
@@ -245,7 +246,7 @@ static void F23_a_changed_limit_keeps_its_counts(void **state)
     call(g, "", 0, PROTO_OK);
     call(g, "", 0, PROTO_LIMIT_REQUESTS);
     struct proto_command c = command(g, PROTO_CMD_limit_delete);
-    c.body.limit_delete = (struct proto_limit_delete){PROTO_SCOPE_key, 1, S(""), S("")};
+    c.body.limit_delete = (struct proto_limit_delete){PROTO_SCOPE_key, 1, S(""), S(""), {0}};
     assert_int_equal(apply(g, &c), PROTO_OK);
     call(g, "", 0, PROTO_OK);
 }
@@ -334,7 +335,7 @@ static void F23_of_the_operators_limit_and_the_orgs_the_lower_one_counts(void **
     call(g, "", 0, PROTO_LIMIT_REQUESTS);
     assert_int_equal(g->r.body.limited.limit, 2);
     struct proto_command c = command(g, PROTO_CMD_limit_delete);
-    c.body.limit_delete = (struct proto_limit_delete){PROTO_SCOPE_org, 0, S(""), S("")};
+    c.body.limit_delete = (struct proto_limit_delete){PROTO_SCOPE_org, 0, S(""), S(""), {0}};
     assert_int_equal(apply(g, &c), PROTO_OK);
     call(g, "", 0, PROTO_LIMIT_REQUESTS); /* a deleted limit forgets nothing */
     assert_int_equal(limit(g, PROTO_SCOPE_org, "", 1, 0, 0), PROTO_OK);
@@ -381,6 +382,59 @@ static void F52_a_limit_refuses_before_the_balance_does(void **state)
     reserve(g, KEY, USD(2), PROTO_LIMIT_PARALLEL);
 }
 
+/* Limits the calls to `pattern`. The list also has a name that `nth` makes unique. */
+static unsigned limit_models(struct rig *g, unsigned scope, uint32_t subject, const char *pattern,
+                             unsigned nth)
+{
+    const char unique[] = {(char)('A' + nth), '\0'};
+    struct proto_command c = command(g, PROTO_CMD_limit_put);
+    c.body.limit_put = (struct proto_limit_put){.scope = (uint8_t)scope,
+                                                .subject = subject,
+                                                .selector = S(""),
+                                                .rpm = 100,
+                                                .models = {2, {{S(pattern)}, {S(unique)}}}};
+    return apply(g, &c);
+}
+
+static void F23_limits_for_models_need_their_level_and_have_bounds(void **state)
+{
+    struct rig *g = *state;
+    unsigned n = 0;
+    raise_level(g, PROTO_LEVEL_RATE_MODELS - 1);
+    assert_int_equal(limit_models(g, PROTO_SCOPE_key, 1, "model-*", 0), PROTO_MALFORMED);
+    assert_int_equal(limit(g, PROTO_SCOPE_provider, "azure", 1, 0, 0), PROTO_MALFORMED);
+    raise_level(g, PROTO_LEVEL_RATE_MODELS);
+    for (; n < CORE_HOLD_TARGET_LIMITS; n++)
+        assert_int_equal(limit_models(g, PROTO_SCOPE_key, 1, "model-*", n), PROTO_OK);
+    for (; n < CORE_TARGET_LIMITS_PER_SUBJECT; n++)
+        assert_int_equal(limit_models(g, PROTO_SCOPE_key, 1, "other", n), PROTO_OK);
+    assert_int_equal(limit_models(g, PROTO_SCOPE_key, 1, "other", n), PROTO_QUOTA_EXCEEDED);
+    assert_int_equal(limit_models(g, PROTO_SCOPE_key, 1, "other", n - 1), PROTO_OK);
+    assert_int_equal(release(g, reserve(g, KEY, 1, PROTO_OK)), PROTO_OK);
+    assert_int_equal(limit_models(g, PROTO_SCOPE_team, 1, "model-*", 0), PROTO_OK);
+    reserve(g, KEY, 1, PROTO_QUOTA_EXCEEDED);
+}
+
+static void F23_a_deleted_team_and_a_revoked_key_free_the_quota_of_their_limits(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_RATE_MODELS);
+    const uint32_t team = team_create(g, "empty");
+    for (unsigned n = 0; n < 2; n++) {
+        assert_int_equal(limit_models(g, PROTO_SCOPE_team, team, "model-*", n), PROTO_OK);
+        assert_int_equal(limit_models(g, PROTO_SCOPE_key, 1, "model-*", n), PROTO_OK);
+    }
+    struct proto_command c = command(g, PROTO_CMD_team_delete);
+    c.body.team_delete.team = team;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_null(core_get_numbered(g->m, CORE_TABLE_target_limit, &g->org, 3));
+    assert_int_equal(core_org_get(g->m, &g->org)->live_limits, 2);
+    c = command(g, PROTO_CMD_key_revoke);
+    c.body.key_revoke.key = 1;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_int_equal(core_org_get(g->m, &g->org)->live_limits, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -397,6 +451,8 @@ int main(void)
         TEST(F23_cache_reads_count_neither_at_an_extend_nor_at_the_end),
         TEST(F23_of_the_operators_limit_and_the_orgs_the_lower_one_counts),
         TEST(F24_a_call_that_goes_to_another_provider_is_counted_once),
+        TEST(F23_limits_for_models_need_their_level_and_have_bounds),
+        TEST(F23_a_deleted_team_and_a_revoked_key_free_the_quota_of_their_limits),
         TEST(F52_a_limit_refuses_before_the_balance_does),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

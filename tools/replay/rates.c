@@ -80,6 +80,8 @@ static void put_limit(struct replay_rates *r, const struct proto_command *c)
 {
     const struct proto_limit_put *v = &c->body.limit_put;
     const struct whose of = whose(&c->head.org, v->scope, v->subject, v->selector);
+    if (v->models.n > 0)
+        return;
     struct tally *e = get(r, &of, true);
     if (!e)
         return;
@@ -98,7 +100,7 @@ static void delete_limit(struct replay_rates *r, const struct proto_command *c)
     const struct proto_limit_delete *v = &c->body.limit_delete;
     const struct whose of = whose(&c->head.org, v->scope, v->subject, v->selector);
     struct tally *e = get(r, &of, false);
-    if (e)
+    if (e && v->models.n == 0)
         e->live = false;
 }
 

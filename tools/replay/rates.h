@@ -2,7 +2,7 @@
  * --rates: counts the admitted calls under each limit on calls a minute, from the commands and
  * results alone; only the member of a key comes from the machine. No 60 seconds may have more of them
  * than the limit that was in force. A call that went to another provider replaces a released one, and
- * counts once. One thread.
+ * counts once. Limits for models or providers are not checked. One thread.
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_RATES_H
 #define HOLDFAST_TOOLS_REPLAY_RATES_H

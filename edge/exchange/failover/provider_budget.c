@@ -19,16 +19,36 @@ static void go_back(struct exchange_plan *plan)
 
 bool exchange_may_reroute(const struct edge_exchange *x)
 {
-    return exchange_has_other_target(x) || (may_go_back(x) && x->plan.way_back.usable_nanos > 0);
+    return exchange_has_other_target(x) ||
+           (may_go_back(x) && x->plan.way_back.prospect != EXCHANGE_FITS_NEVER);
+}
+
+static struct exchange_way_back judge(const struct edge_exchange *x, const struct proto_result *r,
+                                      bool may_fit)
+{
+    struct exchange_way_back here = {.exists = true, .place = x->plan.n_passed};
+    if (may_fit || x->money.remedy.tokens > 0) {
+        here.prospect = EXCHANGE_MAY_FIT;
+        here.merit = (int64_t)proto_unspent(r);
+    } else if (r->shape == PROTO_SHAPE_limited && r->code != PROTO_REQUEST_EXCEEDS_LIMIT) {
+        here.prospect = EXCHANGE_FITS_LATER;
+        here.merit = -r->body.limited.wait_us;
+    }
+    return here;
+}
+
+static bool is_better(const struct exchange_way_back *a, const struct exchange_way_back *b)
+{
+    if (a->prospect != b->prospect)
+        return a->prospect > b->prospect;
+    return a->merit > b->merit;
 }
 
 bool exchange_reroute(struct edge_exchange *x, const struct proto_result *r, bool may_fit)
 {
     struct exchange_plan *plan = &x->plan;
-    struct exchange_way_back here = {.exists = true, .place = plan->n_passed};
-    if (may_fit)
-        here.usable_nanos = (int64_t)proto_unspent(r);
-    const bool is_best = !plan->way_back.exists || here.usable_nanos > plan->way_back.usable_nanos;
+    const struct exchange_way_back here = judge(x, r, may_fit);
+    const bool is_best = !plan->way_back.exists || is_better(&here, &plan->way_back);
     const bool is_last = !exchange_has_other_target(x);
     if (is_best && is_last)
         return false;
@@ -36,7 +56,8 @@ bool exchange_reroute(struct edge_exchange *x, const struct proto_result *r, boo
         plan->way_back = here;
     else if (is_last)
         go_back(plan);
-    plan->over_budget = x->request.route->provider;
+    if (r->shape != PROTO_SHAPE_limited || !r->body.limited.narrowed)
+        plan->over_budget = x->request.route->provider;
     x->refusal.code = PROTO_OK; /* The ledger has not counted this as a refused call. */
     x->refusal.logged = false;
     return true;

@@ -14,6 +14,20 @@ static uint64_t caller_with_customer(const struct edge_request *r)
     return r->caller ^ base_get_be(hash.b, sizeof(uint64_t));
 }
 
+/* A limit for certain models or for a provider says nothing about the caller's other calls. */
+static uint64_t caller_with_target(const struct edge_request *r, bool with_customer)
+{
+    const char *const names[] = {r->call.model, r->route->provider->name,
+                                 with_customer ? r->call.customer : ""};
+    struct proto_sha256 sha;
+    struct proto_hash hash;
+    proto_sha256_init(&sha);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        proto_sha256_add(&sha, names[i], strlen(names[i]) + 1);
+    proto_sha256_out(&sha, &hash);
+    return r->caller ^ base_get_be(hash.b, sizeof(uint64_t));
+}
+
 /* Returns NULL if nothing is known. */
 static struct edge_strict_memory *recall(struct edge_context *ctx, uint64_t of)
 {
@@ -31,14 +45,24 @@ static struct edge_strict_memory *known_strict_limit(struct edge_context *ctx,
                                                      const struct edge_request *r)
 {
     struct edge_strict_memory *m = recall(ctx, r->caller);
-    return m != NULL ? m : recall(ctx, caller_with_customer(r));
+    if (m == NULL)
+        m = recall(ctx, caller_with_customer(r));
+    if (m != NULL || !ctx->has_strict_target)
+        return m;
+    m = recall(ctx, caller_with_target(r, false));
+    return m != NULL ? m : recall(ctx, caller_with_target(r, true));
 }
 
 void exchange_note_strict_limit(struct edge_context *ctx, const struct edge_request *r,
                                 const struct proto_limited *limit)
 {
     const bool of_customer = limit->scope == PROTO_SCOPE_customer;
-    remember(ctx, of_customer ? caller_with_customer(r) : r->caller);
+    if (limit->narrowed || proto_scope_is_target(limit->scope)) {
+        ctx->has_strict_target = true;
+        remember(ctx, caller_with_target(r, of_customer));
+    } else {
+        remember(ctx, of_customer ? caller_with_customer(r) : r->caller);
+    }
 }
 
 void exchange_review_strict_limit(struct edge_context *ctx, const struct edge_request *r,

@@ -81,7 +81,7 @@ const KINDS = {
         line: (call) => `${owner(call)}, ${rateOf(call)}`,
         facts: (call, refusal) => [
             ['Rate limit', refusal.budget ? to('budgets', `${rateOf(call)}, above the soft limit of budget #${refusal.budget}`) : to('limits', rateOf(call))],
-            ['For', owner(call)],
+            ['For', owner(call) + (refusal.some_models ? ', only some models' : '')],
             ['Left', counted(call, refusal.rate_left)],
             ['The call needed', counted(call, refusal.rate_needed)],
         ],

@@ -15,7 +15,6 @@
 #include "ledger/core/people/key_maker.h"
 #include "ledger/core/people/scim_entry.h"
 #include "ledger/core/people/user.h"
-#include "ledger/core/rate.h"
 #include "ledger/core/session.h"
 
 /* A blocked owner cannot act as one, and so does not stand in for an owner who can. */
@@ -229,7 +228,7 @@ const struct core_handler core_handle_member_remove = {.may = remove_may, .run =
 static bool is_restricted(struct core_machine *m, const struct core_command *x,
                           const struct core_user *u)
 {
-    return u->blocked || core_limit_of_member(m, &x->org_id, x->who.user) ||
+    return u->blocked || core_limit_binds_member(m, &x->org_id, x->who.user) ||
            core_list_get(m, &x->org_id, PROTO_LIST_member, x->who.user).n > 0;
 }
 

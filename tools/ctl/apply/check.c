@@ -100,6 +100,37 @@ static int check_budget_quotas(struct apply *a)
     return CTL_OK;
 }
 
+static bool is_target_limit(const struct org_record *r)
+{
+    return tree_says(yyjson_mut_obj_get(r->values, "models")) ||
+           tree_among(org_text(r->values, "scope"), "model provider");
+}
+
+/* Adds the limit to the list of its subject, and returns the length of that list. */
+static unsigned list_target_limit(struct apply *a, struct org_record *r)
+{
+    struct org_record **first = apply_slot(a, "target limits %s", org_whose(a->doc, r));
+    unsigned n = 0;
+    r->sibling = *first;
+    *first = r;
+    for (; r; r = r->sibling)
+        n++;
+    return n;
+}
+
+static int check_limit_quotas(struct apply *a)
+{
+    ORG_EACH (r, &a->live, ORG_RATE_LIMIT)
+        if (is_target_limit(r))
+            (void)list_target_limit(a, r);
+    ORG_EACH (r, &a->wanted, ORG_RATE_LIMIT)
+        if (!r->peer && is_target_limit(r) &&
+            list_target_limit(a, r) > CORE_TARGET_LIMITS_PER_SUBJECT)
+            return refuse_quota(a, r, org_whose(a->doc, r), CORE_TARGET_LIMITS_PER_SUBJECT,
+                                "rate limits for models");
+    return CTL_OK;
+}
+
 /* ---- single changes ---- */
 
 static bool is_zero(yyjson_mut_val *values, const char *field)
@@ -149,6 +180,8 @@ int apply_check(struct apply *a)
         rv = check_quota(a, kind);
     if (rv == CTL_OK)
         rv = check_budget_quotas(a);
+    if (rv == CTL_OK)
+        rv = check_limit_quotas(a);
     if (rv == CTL_OK)
         rv = check_parents(a, &a->wanted);
     if (rv == CTL_OK)

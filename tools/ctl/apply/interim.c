@@ -126,7 +126,7 @@ static yyjson_mut_val *interim_budget(struct apply *a, const struct apply_change
  * Returns NULL if there is none. */
 static yyjson_mut_val *default_limit(struct apply *a, const struct org_record *r, bool at_the_end)
 {
-    if (!tree_among(org_text(r->values, "scope"), "member customer"))
+    if (!tree_among(org_text(r->values, "scope"), "member customer model provider"))
         return NULL;
     const struct org_record each = {
         .kind = r->kind, .values = yyjson_mut_val_mut_copy(a->doc, r->values), .unique_name = ""};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Decides which record of the ledger each record of the file means, and lists the differences.
  * A record is identified by its name, or else by its scope and subject. A budget without a name is
- * also identified by its window and models.
+ * also identified by its window and models, and a rate limit by its models.
  */
 #include "tools/ctl/apply/apply.h"
 

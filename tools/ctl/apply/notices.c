@@ -79,7 +79,7 @@ static const char *mismatch_of(struct apply *a, const struct org_record *r, cons
         !is_used(a, scope, subject))
         return tree_print(a->doc,
                           "'%s' is one name, not a pattern. A * must stand alone, in straight "
-                          "quotes; only a budget's models take patterns",
+                          "quotes; only the field models takes patterns",
                           subject);
     *field = "models";
     JSON_EACH (model, yyjson_mut_obj_get(r->values, "models"))

@@ -62,7 +62,7 @@ struct org_record {
     struct org_record *subject; /* The team, key or member that the record is for, or NULL. */
     struct org_record *team;    /* The team of a key, member or default for members, or NULL. */
     struct org_record *peer;    /* The same record on the other side, or NULL. */
-    struct org_record *sibling; /* The next budget of the same subject, on either side. */
+    struct org_record *sibling; /* The next budget or limit of the same subject, on either side. */
     struct org_record
         *successor;         /* The file's budget that has this one's name, for another subject. */
     bool has_twin;          /* Another record of the ledger has the same name. */

@@ -117,9 +117,10 @@ const char *org_title(yyjson_mut_doc *doc, const struct org_record *r)
     if (r->unique_name[0])
         return tree_print(doc, "%s \"%s\"", noun, r->unique_name);
     const char *title = tree_print(doc, "%s of %s", noun, org_whose(doc, r));
-    if (r->kind != ORG_BUDGET)
+    if (r->kind != ORG_BUDGET && r->kind != ORG_RATE_LIMIT)
         return title;
-    title = tree_print(doc, "%s, %s", title, org_text(r->values, "window"));
+    if (r->kind == ORG_BUDGET)
+        title = tree_print(doc, "%s, %s", title, org_text(r->values, "window"));
     yyjson_mut_val *models = yyjson_mut_obj_get(r->values, "models");
     if (yyjson_mut_arr_size(models) == 0)
         return title;

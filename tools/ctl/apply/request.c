@@ -153,6 +153,15 @@ static void complete_subject(struct apply *a, const struct org_record *r, yyjson
         yyjson_mut_obj_remove_key(body, "subject");
 }
 
+/* An edge before 0.22.0 refuses the field `models` of a rate limit, even an empty list. */
+static void name_limit_models(struct apply *a, const struct org_record *r, yyjson_mut_val *body)
+{
+    yyjson_mut_val *models = yyjson_mut_obj_get(r->values, "models");
+    yyjson_mut_obj_remove_key(body, "models");
+    if (tree_says(models))
+        tree_put(a->doc, body, "models", models);
+}
+
 /* With the number 0, the request makes a new record. */
 static struct request put_request(struct apply *a, const struct org_record *r,
                                   yyjson_mut_val *values, uint32_t number)
@@ -174,6 +183,8 @@ static struct request put_request(struct apply *a, const struct org_record *r,
         yyjson_mut_obj_remove_key(q.body, "name");
     } else if (r->kind == ORG_BUDGET) {
         complete_budget(a, r, q.body);
+    } else if (r->kind == ORG_RATE_LIMIT) {
+        name_limit_models(a, r, q.body);
     } else if (r->kind == ORG_BINDING) {
         rename_field(a, q.body, "guardrail", "name");
     } else if (r->kind == ORG_CHANNEL) {
@@ -197,6 +208,8 @@ static struct request delete_request(struct apply *a, const struct org_record *r
         org_set_text(a->doc, q.body, "subject", org_text(r->values, "subject"));
         complete_subject(a, r, q.body);
     }
+    if (r->kind == ORG_RATE_LIMIT)
+        name_limit_models(a, r, q.body);
     return q;
 }
 

@@ -44,6 +44,7 @@ static const struct org_field budget[] = {
 static const struct org_field rate_limit[] = {
     {"scope", NULL, NULL},
     {"subject", "", &name},
+    {"models", "*", &models},
     {"rpm", "0", NULL},
     {"tpm", "0", NULL},
     {"parallel", "0", NULL},

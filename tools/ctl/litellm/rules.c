@@ -87,8 +87,8 @@ static void check_members(struct check *k)
         const char *name, *why; /* why NULL: it restricts nothing */
     } members[] = {{"guardrails", "guardrails are not imported: see 'holdfastctl guardrail put'"},
                    {"policies", "guardrails are not imported: see 'holdfastctl guardrail put'"},
-                   {"model_rpm_limit", "Holdfast's limits count all models together"},
-                   {"model_tpm_limit", "Holdfast's limits count all models together"},
+                   {"model_rpm_limit", "it is not imported: see 'holdfastctl limit put --models'"},
+                   {"model_tpm_limit", "it is not imported: see 'holdfastctl limit put --models'"},
                    {"enforced_params", "Holdfast has no such check"},
                    {"allowed_tools", "Holdfast has no such check"},
                    {"max_iterations", "Holdfast has no such check"},
@@ -131,7 +131,7 @@ static void check_model_budgets(struct check *k)
     if (!kept)
         lose(k, "model_max_budget", "it has more than 6 models, or an amount that cannot be read");
     if (rates)
-        lose(k, "model_rpm_limit", "Holdfast's limits count all models together");
+        lose(k, "model_rpm_limit", "it is not imported: see 'holdfastctl limit put --models'");
 }
 
 /* A user's budget binds only keys without a team. The limits of rates bind all. */

@@ -126,12 +126,29 @@ static bool is_by_subject(const struct change *h)
     return has(h->c->out, "scope") && strcmp(h->noun, "budget") != 0;
 }
 
+static bool lists_model(yyjson_mut_val *record, yyjson_mut_val *model)
+{
+    JSON_EACH (listed, yyjson_mut_obj_get(record, "models"))
+        if (yyjson_mut_equals(listed, model))
+            return true;
+    return false;
+}
+
+static bool has_models_of(yyjson_mut_val *record, yyjson_mut_val *other)
+{
+    JSON_EACH (model, yyjson_mut_obj_get(other, "models"))
+        if (!lists_model(record, model))
+            return false;
+    return true;
+}
+
 static bool is_the_record(const struct change *h, yyjson_mut_val *row)
 {
     yyjson_mut_val *answer = h->c->out;
     if (is_by_subject(h))
         return agree(row, answer, "scope") && agree(row, answer, "subject") &&
-               agree(row, answer, "selector");
+               agree(row, answer, "selector") && has_models_of(row, answer) &&
+               has_models_of(answer, row);
     return agree(row, answer, has(row, h->noun) && has(answer, h->noun) ? h->noun : "name");
 }
 
@@ -170,6 +187,9 @@ static const char *record_name(const struct change *h)
     const struct screen *s = &h->s;
     if (is_by_subject(h) && strcmp(h->noun, "guardrail") == 0)
         return cells_subject(s, h->known);
+    if (is_by_subject(h) && value_is_set(h->known, "models"))
+        return screen_format(s, "%s for %s (only %s)", h->noun, cells_subject(s, h->known),
+                             value_text(s, h->known, "models"));
     if (is_by_subject(h))
         return screen_format(s, "%s for %s", h->noun, cells_subject(s, h->known));
     if (strcmp(h->noun, "whoami") == 0)
@@ -230,6 +250,8 @@ static const char *given_value(const struct change *h, const struct admin_field 
     if (!has(source, f->name) || fields_have(unstored, f->name) ||
         fields_have("scope subject", f->name) || strcmp(f->name, h->noun) == 0)
         return "";
+    if (is_by_subject(h) && f->kind == ADMIN_MODELS)
+        return ""; /* The record's name has them. */
     if (f->kind == ADMIN_FLAG)
         return value_words(s, f->name);
     if (has(h->now, f->name))

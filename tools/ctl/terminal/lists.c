@@ -31,7 +31,7 @@ static const struct view {
     {"items", NULL, "id=item to state attempts next_attempt", "alert owner why", NULL},
     {"keys", "public", "id=key name=label public owner spent_ever=spent state", "env models",
      cells_of_key},
-    {"limits", NULL, "for rpm tpm parallel", "calls tokens running strict skip_cache_reads",
+    {"limits", NULL, "for models rpm tpm parallel", "calls tokens running strict skip_cache_reads",
      cells_of_limit},
     {"members", "member",
      "id=member email role team=team_name spent_ever=spent blocked removed keys_stopped",

@@ -8,7 +8,7 @@ import { scopesInUse } from '../selling.js';
 import { seesAll, withoutRanking } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberField, onlyIf, reasonField, sideBySide, tell, textField } from '../ui/form.js';
-import { withModels } from '../ui/model-list.js';
+import { countedModelsField, withModels } from '../ui/model-list.js';
 import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, teamChoices, withSubject } from '../ui/subject.js';
@@ -85,9 +85,7 @@ const canCountSpent = (budget, { scope = budget.scope, models }) => !scope?.star
 const isOneMembers = (budget, { scope = budget.scope }) => scope === 'member' && budget.selector !== '*';
 
 const rareFields = (budget) => [
-    nameField('models', 'Only these models', 'model', {
-        value: modelsText(budget), placeholder: 'All', hint: 'Names with commas between them. * stands for any text, as in claude-opus-*.',
-    }),
+    countedModelsField(budget.models),
     choiceField('mode', 'When it runs out', MODES, { value: budget.mode }),
     onlyIf(({ scope = budget.scope }) => scope === 'provider', h('p.muted', 'A call that this budget refuses goes to the model’s next provider, if it has one.')),
     onlyIf(({ mode }) => mode === 'auto_downgrade' || mode === 'throttle', sideBySide(

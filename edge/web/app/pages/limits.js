@@ -4,7 +4,8 @@ import { list, post, postWithNewer } from '../api.js';
 import { count, whose } from '../format.js';
 import { scopesInUse } from '../selling.js';
 import { h } from '../ui/dom.js';
-import { ask, askWhy, checkField, numberField, sideBySide } from '../ui/form.js';
+import { ask, askWhy, checkField, numberField, onlyIf, sideBySide } from '../ui/form.js';
+import { countedModelsField, onlyText, withModels } from '../ui/model-list.js';
 import { doneWithNotice, nameWarning } from '../ui/names.js';
 import { addButton, banner, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, subjectOf, withSubject } from '../ui/subject.js';
@@ -19,32 +20,38 @@ const emptyAsZero = (changes) => Object.fromEntries(Object.entries(changes).map(
 
 /** A cluster below feature level 8 counts all tokens. There the limit is made so. */
 const create = ({ skip_cache_reads: skips, strict, ...values }) =>
-    postWithNewer('limit/put', { ...withSubject(values), strict: strict || undefined }, skips && values.tpm > 0 && { skip_cache_reads: true });
+    postWithNewer('limit/put', { ...withModels(withSubject(values)), strict: strict || undefined }, skips && values.tpm > 0 && { skip_cache_reads: true });
+
+/** A subject has one limit for each list of models. */
+const idOf = (limit) => ({ ...subjectOf(limit), models: limit.models?.length > 0 ? limit.models : undefined });
+const nameOf = (limit) => [whose(limit), limit.models?.join(', ')].filter(Boolean).join(': ');
 
 const COUNTS_ALL = 'Rate limit saved. It counts cache reads, too: leaving them out needs an upgrade of the cluster.';
 
 const put = async (limit, scopes) => ask({
     title: limit ? 'Edit rate limit' : 'New rate limit',
-    about: limit && whose(limit),
+    about: limit && nameOf(limit),
     fields: [
         !limit && await subjectFields(scopes),
+        !limit && onlyIf(({ scope }) => scope !== 'model', countedModelsField()),
+        onlyIf(({ scope = limit?.scope }) => scope === 'provider', h('p.muted', 'A call that this limit refuses goes to the model’s next provider, if it has one.')),
         sideBySide(KINDS.map(({ name, title }) => numberField(name, title, { value: limit?.[name] || null, placeholder: 'No limit' }))),
         checkField('skip_cache_reads', 'Do not count tokens that are read from the provider’s cache', limit ? limit.skip_cache_reads : true),
         checkField('strict', 'Strict: count each call with the most tokens that it can use', limit?.strict),
     ],
     submit: 'Save',
-    send: (values, changes) => limit ? post('limit/put', { ...subjectOf(limit), ...emptyAsZero(changes) }) : create(values),
+    send: (values, changes) => limit ? post('limit/put', { ...idOf(limit), ...emptyAsZero(changes) }) : create(values),
     done: (saved) => doneWithNotice(saved.leftOut ? COUNTS_ALL : 'Rate limit saved.')(saved),
 });
 
-const remove = (limit) => askWhy('limit/delete', subjectOf(limit), {
+const remove = (limit) => askWhy('limit/delete', idOf(limit), {
     title: 'Delete this rate limit?',
-    about: whose(limit),
+    about: nameOf(limit),
     submit: 'Delete limit',
     done: 'Rate limit deleted.',
 });
 
-const kindOf = (limit) => [limit.strict && 'Strict', limit.skip_cache_reads && 'Without cache reads'].filter(Boolean).join(' · ');
+const kindOf = (limit) => [onlyText(limit.models), limit.strict && 'Strict', limit.skip_cache_reads && 'Without cache reads'].filter(Boolean).join(' · ');
 
 function gauge(limit, { name, counter }) {
     const [used, most] = [limit[counter], limit[name]];
@@ -58,7 +65,7 @@ export async function limitsPage({ org, mayChange }) {
     const ceilings = KINDS.filter(({ name }) => org[`max_${name}`])
         .map(({ name, title }) => `${count(org[`max_${name}`])} ${title.toLowerCase()}`);
     const limits = await list('limit');
-    const add = async () => put(null, await scopesInUse(org, ['org', 'team', 'member', 'key', 'customer'], limits));
+    const add = async () => put(null, await scopesInUse(org, ['org', 'team', 'member', 'key', 'model', 'provider', 'customer'], limits));
     return [
         heading('Rate limits', 'How fast calls may come. A call over a limit costs nothing and is told when to try again.',
             mayChange && addButton('New limit', add)),
@@ -66,7 +73,7 @@ export async function limitsPage({ org, mayChange }) {
         card({}, table([
             ['Applies to', (limit) => [named(whose(limit), kindOf(limit)), nameWarning(limit)]],
             ...KINDS.map((kind) => [kind.title, (limit) => gauge(limit, kind)]),
-            ['Actions', (limit) => mayChange && rowActions(whose(limit), { Edit: () => put(limit), Delete: () => remove(limit) }), 'buttons'],
+            ['Actions', (limit) => mayChange && rowActions(nameOf(limit), { Edit: () => put(limit), Delete: () => remove(limit) }), 'buttons'],
         ], limits, {
             ifEmpty: empty('No rate limits', 'A limit keeps a runaway script from using up a month’s budget in minutes.'),
         })),

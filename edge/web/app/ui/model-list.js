@@ -7,7 +7,12 @@ export const modelsField = (models = []) => nameField('models', 'Allowed models'
     value: models.join(', '), placeholder: 'All', hint: 'Names with commas between them. * stands for any text, as in claude-*.',
 });
 
-/** The changes of a form with that field, as the admin API takes them. @param {{ models?: string }} changes */
+/** The models that a budget or rate limit counts. @param {string[]} [models] */
+export const countedModelsField = (models = []) => nameField('models', 'Only these models', 'model', {
+    value: models.join(', '), placeholder: 'All', hint: 'Names with commas between them. * stands for any text, as in claude-opus-*.',
+});
+
+/** The changes of a form with such a field, as the admin API takes them. @param {{ models?: string }} changes */
 export const withModels = ({ models, ...rest }) => ({ ...rest, models: models?.split(/[\s,]+/).filter(Boolean) });
 
 /** @param {string[]} [models] */
