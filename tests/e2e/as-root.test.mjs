@@ -2,6 +2,7 @@
 // F67: in another user's installation, root reads and writes only what that user may.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { Program } from './lib/process.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 
 const COMMANDS = ['add-edge --port 1 --node-host 127.0.0.2', 'grow --hosts 127.0.0.1,127.0.0.2,127.0.0.3 --open-edge'];
@@ -41,6 +42,18 @@ test('F67_root_in_a_users_installation', { skip: process.getuid() !== 0 && 'it n
             }
             assert.equal(await m.shell('find private'), before);
         }
+    });
+    await t.test('the weekly price update and its file are the user\'s', async () => {
+        await prepare('mkdir -m 755 bin && install $(type -p holdfastctl holdfast-edge holdfast-ledger) bin');
+        await m.shell('bin/holdfastctl setup --price-timer --dir copy');
+        const owner = await m.shell('stat -c %u copy/price-timer');
+        await m.shell('chown 0 copy/operator.token');
+        const keeper = new Program('bin/holdfastctl', ['run', '--dir', 'copy'], { cwd: m.home, env: m.env });
+        m.started.push(keeper);
+        await keeper.waitLine(/weekly price update failed/);
+        await keeper.end();
+        assert.match(keeper.story(Infinity), /operator\.token.*Permission denied/);
+        assert.equal(owner, '65534\n');
     });
     await t.test('root\'s files in a user\'s folder are refused', async () => {
         await prepare('chown -R 0 copy/*');

@@ -2,7 +2,8 @@
 #include "tools/ctl/setup/price_timer.h"
 
 #include "proto/base/clock.h"
-#include "tools/ctl/host/child.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/rights.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -16,7 +17,15 @@ int price_timer_enable(struct ctl *c, const struct place *p)
 {
     if (disk_has(p->dir, PRICE_TIMER_FILE))
         return CTL_OK;
-    return disk_write(c, p->dir, PRICE_TIMER_FILE, "0\n", 0600);
+    int rv = rights_lower(c, p);
+    const bool is_users = geteuid() != 0;
+    rights_restore_for_top(p);
+    if (rv == CTL_OK)
+        rv = disk_write(c, p->dir, PRICE_TIMER_FILE, "0\n", 0600);
+    if (rv == CTL_OK && is_users)
+        rv = owner_give_file(c, p, disk_path(p->dir, PRICE_TIMER_FILE).text);
+    (void)rights_restore();
+    return rv;
 }
 
 /* Never creates the file, because the operator deletes the file to turn the timer off. */
@@ -39,14 +48,28 @@ static bool is_due(const struct place *p)
     return n <= 0 || last_s <= now_s - PERIOD_S || last_s > now_s;
 }
 
+/* The owner of ctl.conf must not get root to send one of root's files as a token. */
+static pid_t start_update(const struct place *p)
+{
+    struct ctl c = {0};
+    const int rv = rights_lower_or_refuse(&c, p);
+    const struct child_user user = rights_restore();
+    if (rv != CTL_OK) {
+        (void)fprintf(stderr, "holdfastctl: %s\n", c.error);
+        return -1;
+    }
+    const struct disk_path program = disk_path(p->bin, "holdfastctl");
+    const char *argv[] = {program.text, "price", "update", "--yes", "--config", p->dir, NULL};
+    return child_start(
+        &(struct child){.argv = argv, .user = user, .out = STDERR_FILENO, .err = STDERR_FILENO});
+}
+
 void price_timer_offer(struct price_timer *t, const struct place *p)
 {
     if (t->pid > 0 || base_mono_ms() < t->next_ms || !is_due(p))
         return;
-    const struct disk_path program = disk_path(p->bin, "holdfastctl");
-    const char *argv[] = {program.text, "price", "update", "--yes", "--config", p->dir, NULL};
     t->next_ms = base_mono_ms() + RETRY_MS;
-    t->pid = child_start(&(struct child){.argv = argv, .out = STDERR_FILENO, .err = STDERR_FILENO});
+    t->pid = start_update(p);
     if (t->pid < 0)
         price_timer_ended(t, p, CHILD_CANNOT_RUN);
 }
