@@ -219,6 +219,11 @@ test('F101_one_setting_takes_a_machine_through_Squid', { skip: skipWithoutSquid 
         await container.setup('--container', '--local-url', 'http://192.0.2.2:8000/v1', '--local-model', 'small', ...FREE_PORTS);
         await container.run({ https_proxy: WITH_LOGIN, SSL_CERT_FILE: world.ca });
         assert.deepEqual([await container.call(), await container.call('small')], ['served', 'served']);
+        const update = (url) => container.type([container.holdfastctl, 'price', 'update', '--dry-run', '--from', url, '--config', container.dir],
+            { env: { https_proxy: WITH_LOGIN, SSL_CERT_FILE: world.ca }, check: false });
+        assert.match((await update(`https://prices.out.test:${world.web}/prices`)).stdout, /fresh/);
+        await update('https://192.0.2.2:1/prices');
+        assert.ok(!tunnels.includes('192.0.2.2'), 'a download has the exceptions of the edge');
         world.got.length = 0;
         await container.ctl('channel', 'put', '--label', 'chat', '--kind', 'slack', '--to', `https://${NAMES[0]}:${world.web}/`);
         await container.ctl('channel', 'test', '--channel', 'chat');

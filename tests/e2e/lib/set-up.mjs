@@ -21,6 +21,7 @@ export const environmentFor = (mock) => ({
     PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`,
     OPENAI_API_KEY: '', OPENAI_BASE_URL: `${mock}/v1`, ANTHROPIC_API_KEY: '', ANTHROPIC_BASE_URL: mock,
     HOLDFAST_PRICES_URL: 'http://127.0.0.1:9/', HOLDFAST_CTL_CONF: '', HOLDFAST_ORG: '', HOLDFAST_ADMIN_URL: '',
+    https_proxy: '', HTTPS_PROXY: '', // setup would write this machine's proxy into edge.conf.
 });
 
 /** The children of a process, by the names of their programs. */

@@ -13,7 +13,8 @@
  * is missing or cannot be parsed. */
 int own_outbound_read(struct ctl *c, const char *dir, struct base_outbound *out);
 /* Lets the request follow the edge.conf beside the ctl.conf that ctl_open has read. $https_proxy
- * overrides that file's proxy. Call this after request_trust. */
+ * overrides that file's proxy, unless the file takes the variable itself by from_environment. Call
+ * this after request_trust. */
 int own_outbound_apply(struct ctl *c, struct request *r);
 
 #endif
