@@ -37,11 +37,18 @@ const struct fetch_proxy *fetch_server_proxy(const struct fetch_server *server)
     return fetch_outbound_proxy(server->base_url);
 }
 
+static const char *ca_file_of(const struct fetch_server *server)
+{
+    if (server->ca_file == NULL && server->trusts_variables)
+        return fetch_trust_with_variables();
+    return server->ca_file;
+}
+
 void fetch_server_preload(const struct fetch_server *server)
 {
     const struct fetch_proxy *proxy = fetch_server_proxy(server);
     if (begins(server->base_url, "https:"))
-        fetch_trust_preload(server->ca_file);
+        fetch_trust_preload(ca_file_of(server));
     if (speaks_tls(proxy))
         fetch_trust_preload(proxy->ca_file);
 }
@@ -88,7 +95,7 @@ static CURLcode on_handshake(CURL *easy, void *ssl_ctx, void *arg)
     call->handshakes++;
     const bool proxy = shakes_with_proxy(call);
     const CURLcode code =
-        fetch_trust_apply(easy, ssl_ctx, proxy ? call->proxy->ca_file : server->ca_file);
+        fetch_trust_apply(easy, ssl_ctx, proxy ? call->proxy->ca_file : ca_file_of(server));
     if (code != CURLE_SSL_CACERT_BADFILE)
         return code;
     return fetch_authorities_apply(proxy ? call->proxy->authorities : server->authorities, ssl_ctx);
@@ -113,7 +120,8 @@ int fetch_connect_prepare(struct fetch_call *call)
     curl_easy_setopt(e, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(e, CURLOPT_TCP_KEEPIDLE, (long)PROBE_AFTER_S);
     curl_easy_setopt(e, CURLOPT_TCP_KEEPINTVL, (long)PROBE_EVERY_S);
-    fetch_trust_prepare(e, fetch_authorities_name(server->authorities, server->ca_file), proxy_cas);
+    fetch_trust_prepare(e, fetch_authorities_name(server->authorities, ca_file_of(server)),
+                        proxy_cas);
     curl_easy_setopt(e, CURLOPT_SSL_CTX_FUNCTION, on_handshake);
     curl_easy_setopt(e, CURLOPT_SSL_CTX_DATA, call);
     return fetch_proxy_apply(e, call->proxy) ? 0 : -ENOMEM;

@@ -72,6 +72,8 @@ struct fetch_server {
     struct fetch_proxy proxy; /* It overrides the proxy of the process (outbound.h). */
     bool http2;
     bool is_direct; /* The proxy of the process is not used. */
+    /* Without ca_file, $SSL_CERT_FILE and $SSL_CERT_DIR add CAs even without [outbound]. */
+    bool trusts_variables;
     int64_t connect_timeout_ms;
     int64_t first_byte_timeout_ms; /* to the answer's head; not counted while paused */
     int64_t idle_timeout_ms;       /* without a byte of the body; not counted while paused */

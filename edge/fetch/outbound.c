@@ -21,7 +21,7 @@ static const struct version *_Atomic newest;
 int fetch_outbound_set(const struct base_outbound *settings)
 {
     const struct version *earlier = newest;
-    if (earlier == NULL && settings->proxy.url[0] == '\0' && settings->extra_ca[0] == '\0')
+    if (earlier == NULL && !base_outbound_is_set(settings))
         return 0;
     if (earlier != NULL && memcmp(&earlier->settings, settings, sizeof *settings) == 0)
         return 0;
@@ -38,7 +38,7 @@ int fetch_outbound_set(const struct base_outbound *settings)
     }
     if (proxy->ca_file[0] != '\0')
         v->proxy.ca_file = proxy->ca_file;
-    fetch_trust_set_extra(v->settings.extra_ca);
+    fetch_trust_set_extra(base_outbound_is_set(settings) ? v->settings.extra_ca : NULL);
     newest = v;
     return 0;
 }

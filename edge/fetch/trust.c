@@ -40,7 +40,7 @@ struct fetch_trust {
 /* The cache has one entry for each CA file, and lives as long as the process. */
 static struct fetch_trust *cache;
 static pthread_mutex_t cache_mutex = PTHREAD_MUTEX_INITIALIZER;
-static const char *extra_file = ""; /* cache_mutex guards it. */
+static const char *extra_file; /* NULL without [outbound]. cache_mutex guards it. */
 
 static struct stamp stamp_of(const char *path)
 {
@@ -154,10 +154,20 @@ const char *fetch_trust_file_fault(const char *file)
 
 /* ---- the CAs that the environment and [outbound] add ---- */
 
+/* This stands for a file's name, in the cache and for libcurl. */
+static const char WITH_VARIABLES[] = "$SSL_CERT_FILE:$SSL_CERT_DIR";
+
 static const char *variable(const char *name)
 {
     const char *value = getenv(name);
     return value != NULL ? value : "";
+}
+
+const char *fetch_trust_with_variables(void)
+{
+    if (*variable("SSL_CERT_FILE") == '\0' && *variable("SSL_CERT_DIR") == '\0')
+        return NULL;
+    return WITH_VARIABLES;
 }
 
 void fetch_trust_set_extra(const char *file)
@@ -233,7 +243,7 @@ static bool load_added(X509_STORE *store)
     bool added = *file != '\0' && is_usable("$SSL_CERT_FILE", file, load_regular_file(store, file));
     for (const char *list = variable("SSL_CERT_DIR"); next_folder(&list, folder);)
         added |= is_usable("$SSL_CERT_DIR", folder, load_folder(store, folder));
-    if (*extra_file != '\0')
+    if (extra_file != NULL && *extra_file != '\0')
         added |= is_usable("extra_ca", extra_file, load_regular_file(store, extra_file));
     return added;
 }
@@ -276,8 +286,8 @@ static const struct fetch_trust *current_entry(CURL *easy, const char *file)
     struct fetch_trust *t = entry_of(file != NULL ? file : "");
     if (t == NULL)
         return NULL;
-    const bool with_added = file == NULL;
-    if (with_added)
+    const bool with_added = file == WITH_VARIABLES || (file == NULL && extra_file != NULL);
+    if (file == NULL || with_added)
         file = base_shipped_authorities();
     if (file == NULL) { /* these two tell libcurl's defaults, whatever is set */
         curl_easy_getinfo(easy, CURLINFO_CAINFO, &file);

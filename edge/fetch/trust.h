@@ -26,10 +26,13 @@ CURLcode fetch_authorities_apply(const struct fetch_authorities *a, void *ssl_ct
  * reuse connections that were verified with another version of the file. */
 const char *fetch_authorities_name(const struct fetch_authorities *a, const char *file);
 
-/* The system's CAs include those of $SSL_CERT_FILE and $SSL_CERT_DIR, and of one extra file. This
- * function names that file, or none by "". The name is not copied. A source that cannot be used is
- * logged as a warning. */
+/* Adds the CAs of $SSL_CERT_FILE, of $SSL_CERT_DIR and of `file` to the system's, for all
+ * connections. "" names no file, and NULL undoes all of that. The name is not copied. A source that
+ * cannot be used is logged as a warning. */
 void fetch_trust_set_extra(const char *file);
+/* Returns what the next three functions take in place of a file, to trust the system's CAs and
+ * always those of the two variables. */
+const char *fetch_trust_with_variables(void);
 
 /* Stops the handle `easy` from loading CAs itself, and from reusing a connection or TLS session
  * that was verified with other CAs. If ca_file or proxy_ca_file is NULL, it stands for the system's

@@ -135,6 +135,7 @@ int edge_connection_read(struct fetch_server *server, const struct schema_provid
                          struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR])
 {
     server->http2 = v->http2.number;
+    server->trusts_variables = true;
     set_timeouts(server, v);
     const int rc = read_url(conf, section, v->base_url.text, &server->base_url, error);
     if (rc < 0)

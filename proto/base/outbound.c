@@ -8,6 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+bool base_outbound_is_set(const struct base_outbound *o)
+{
+    return o->proxy.url[0] != '\0' || o->extra_ca[0] != '\0' || o->from_environment;
+}
+
 bool base_outbound_is_local(const char *url)
 {
     static const char local[] = "localhost, 127.0.0.0/8, 0.0.0.0, ::/127, 169.254.0.0/16, "

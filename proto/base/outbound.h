@@ -22,6 +22,8 @@ struct base_outbound {
 /* Returns 0, or a negative errno with "FILE:LINE: cause" in `error`. */
 __attribute__((warn_unused_result)) int
 base_outbound_read(struct base_outbound *o, struct base_conf *conf, char error[BASE_CONF_ERROR]);
+/* Returns whether the section has any effect. */
+bool base_outbound_is_set(const struct base_outbound *o);
 /* Returns whether a request to `url` goes through the proxy. */
 bool base_outbound_is_proxied(const struct base_outbound *o, const char *url);
 /* Returns whether `url` leads to this machine or to a cloud's metadata server. A proxy would ask

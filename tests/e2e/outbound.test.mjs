@@ -236,3 +236,26 @@ test('F101_one_setting_takes_a_machine_through_Squid', { skip: skipWithoutSquid 
         assert.match(stdout, /Proxy +http:\/\/192\.0\.2\.1:3128\n +except for corp\.test\n/);
     });
 });
+
+test('F101_SSL_CERT_FILE_counts_beyond_providers_only_with_outbound', async (t) => {
+    const { ca, cert, key } = await makeAuthority(t);
+    const asked = new Set();
+    const url = `https://localhost:${await listen(t, createServer({ cert: readFileSync(cert), key: readFileSync(key) }, (request, response) => {
+        asked.add(request.url.split('/')[1]);
+        response.writeHead(401).end();
+    }))}`;
+    const m = new Machine(t, `${url}/provider`);
+    await m.setup(...FREE_PORTS);
+    await m.run();
+    writeFileSync(m.file('secret'), ADMIN_KEY);
+    async function reachedWith(section) {
+        appendFileSync(m.file('edge.conf'), section);
+        await m.shell(`holdfast-edge --check --probe --config holdfast/edge.conf || true
+            holdfastctl reconcile --config holdfast --connect openai --key-file holdfast/secret --ours key_1 --base-url ${url}/bills || true`,
+        { SSL_CERT_FILE: ca });
+        return [...asked].sort();
+    }
+    const sso = `[sso corp]\nissuer = ${url}/sso\nclient_id = c\nclient_secret_file = secret\norg = ${m.stands.org}\ndomains = corp.test\n`;
+    assert.deepEqual(await reachedWith(sso), ['provider']);
+    assert.deepEqual(await reachedWith('[outbound]\nproxy = http://127.0.0.1:9\n'), ['bills', 'provider', 'sso']);
+});

@@ -36,9 +36,10 @@ int own_outbound_apply(struct ctl *c, struct request *r)
     struct base_outbound outbound = {0};
     struct disk_path ctl_conf = disk_format("%s", c->conf.path);
     int rv = own_outbound_read(c, dirname(ctl_conf.text), &outbound);
+    const bool is_set = base_outbound_is_set(&outbound);
     if (base_outbound_variable() && !outbound.from_environment)
         outbound.proxy.url[0] = '\0';
-    if (rv == CTL_OK && !request_set_outbound(r, &outbound))
+    if (rv == CTL_OK && is_set && !request_set_outbound(r, &outbound))
         rv = ctl_fail(c, CTL_USAGE, "config", "no memory");
     explicit_bzero(&outbound, sizeof outbound);
     return rv;
