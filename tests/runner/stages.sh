@@ -225,3 +225,34 @@ stage_arm64() {
     judge_ctest arm64 unit < <(tests/isolate tests/ports/unit-tests $name 2>&1)
     build release && fetch_packages arm64 && run_files arm64 1 tests/ports/arm64.test.mjs
 }
+
+make_image() {
+    rm -rf "$1"
+    tools/package --from build/test/release --out "$1" --without-migrate "${install[@]}" &&
+        tools/image --deb "$1"/*.deb --out "$1"
+}
+
+# The files share one sealed host, so they run one after the other.
+stage_engines() {
+    local test_limit_s=2400 calendar=real
+    local -x HOLDFAST_IMAGE_DIR=${HOLDFAST_IMAGE_DIR:-}
+    if [[ $(id -u) != 0 || ! -d /sys/fs/cgroup/memory ]]; then
+        echo 'This stage needs root and cgroup v1. See tests/engines/README.md.' >>"$logs/engines.log"
+        stage_broke engines 'the check of this machine'
+        return
+    fi
+    say 'engines: installing the engines'
+    if ! tests/engines/host/make build/engines/host >>"$logs/engines.log" 2>&1; then
+        stage_broke engines 'tests/engines/host/make'
+        return
+    fi
+    if [ -z "$HOLDFAST_IMAGE_DIR" ]; then
+        HOLDFAST_IMAGE_DIR=build/engines/packages
+        build release || return
+        if ! make_image $HOLDFAST_IMAGE_DIR >>"$logs/engines.log" 2>&1; then
+            stage_broke engines 'making the image'
+            return
+        fi
+    fi
+    run_files engines 1 tests/engines/*.test.mjs
+}
