@@ -69,6 +69,7 @@ test('helm template connects the Ingress and the monitors of the example to port
     const portOf = (service, name) => service.spec.ports.find((port) => port.name === name)?.port;
     const backends = find(objects, 'Ingress', 'hf').spec.rules.map((rule) => rule.http.paths[0].backend.service);
     assert.deepEqual(backends.map(({ name, port }) => portOf(find(objects, 'Service', name), port.name)), [7406, 7480]);
+    assert.match(find(objects, 'ConfigMap', 'hf-edge').data['edge.conf'], /^\[web\][^[]*^api_url = https:\/\/llm\.example\.com$/m);
 
     const scraped = ofKind(objects, 'ServiceMonitor').flatMap(({ spec: { selector, endpoints: [endpoint] } }) => ofKind(objects, 'Service')
         .filter(({ metadata }) => Object.entries(selector.matchLabels).every(([key, value]) => metadata.labels[key] === value))
@@ -88,4 +89,6 @@ test('helm template gives the proxy and its Secret to the edges and to ctl, and 
         assert.equal(volumes.find((volume) => volume.name === mount.name).secret.secretName, 'files');
     }
     assert.deepEqual(find(objects, 'StatefulSet', 'hf-node'), find(usual, 'StatefulSet', 'hf-node'));
+    await assert.rejects(render({ outbound: { extra_ca: '../outbound/ca.crt' } }), /needs outboundSecret/);
+    await assert.rejects(render({ outbound: { noProxy: '.svc' } }), /noProxy/);
 });

@@ -24,6 +24,7 @@ prices:
 
 # The keys of [outbound], for the edges and the price update, as
 # {proxy: "http://proxy.internal:3128", no_proxy: ".svc, .cluster.local"}.
+# They go into ConfigMaps, so give a password by proxy_password_file.
 outbound: {}
 outboundSecret: "" # a Secret for proxy_password_file and extra_ca. Each entry is a file in ../outbound
 
@@ -117,6 +118,7 @@ dashboard:
   # As browsers reach it: https://HOST. It needs edge.tlsSecret or edge.trustedProxies, and makes
   # the Service RELEASE-dashboard. Without it, only `kubectl port-forward` reaches the dashboard.
   url: ""
+  apiUrl: "" # the API as clients reach it, such as https://HOST of an Ingress; shown with each new key
 
 ctl:
   resources:

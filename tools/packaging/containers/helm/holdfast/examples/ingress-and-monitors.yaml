@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # Values for an Ingress of ingress-nginx, and for the monitors of the Prometheus Operator.
 # Copy this file, change the host names and the range, and give the copy to Helm with -f.
+# The Ingress needs the Secret RELEASE-ingress-tls, with a certificate for both host names.
 edge:
   trustedProxies: [10.244.0.0/16] # the addresses of the Ingress controller's pods
 dashboard:
   url: https://holdfast.example.com
+  apiUrl: https://llm.example.com
 
 extraObjects:
   - |

@@ -40,6 +40,9 @@ probe.conf: |
 {{- if and $url (not (or $edge.tlsSecret $edge.trustedProxies)) -}}
 {{- fail "dashboard.url needs edge.tlsSecret, or edge.trustedProxies for a proxy that ends TLS" -}}
 {{- end -}}
+{{- if and (contains "../outbound/" (toJson .Values.outbound)) (not .Values.outboundSecret) -}}
+{{- fail "outbound: a file in ../outbound needs outboundSecret" -}}
+{{- end -}}
 edge.conf: |
   [edge]
   listen = {{ .Values.listenAddress }}:7406
@@ -83,6 +86,9 @@ edge.conf: |
   [web]
   listen = {{ if $url }}{{ .Values.listenAddress }}{{ else }}127.0.0.1{{ end }}:7480
   url = {{ $url | default "http://127.0.0.1:7480" }}
+  {{- with .Values.dashboard.apiUrl }}
+  api_url = {{ . }}
+  {{- end }}
   vault = ../secret/vault.key
   {{- if and $url $edge.tlsSecret }}
   cert = ../tls/tls.crt
