@@ -111,6 +111,24 @@ test('with_the_certificate_of_the_operator_and_its_renewal', async (t) => {
     assert.equal(readFileSync(join(await growCopy('public'), 'certs/public.pem'), 'utf8'), text('certs/public.pem'));
 });
 
+test('F101_an_added_edge_takes_the_certificate_of_the_operator', async (t) => {
+    const host = '127.0.0.1', [port] = await freePorts(1), added = new Machine(t, mock);
+    const { folder } = await machine.ctl('add-edge', '--port', String(port), '--out', machine.home);
+    await added.setup('--join', folder);
+    await added.shell(`sed -i /^drain_delay_ms/d ${added.file('edge.conf')}`);
+    await added.run();
+    await assert.rejects(added.ctl('expose', '--host', NAME), /has no \[web\]/);
+    for (const edge of ['restarted', 'reloaded']) {
+        const { ca, cert, key } = await makeAuthority(t, { names: `DNS:${NAME}` });
+        const made = await added.ctl('expose', '--host', NAME, '--listen', host, '--cert', cert, '--key', key);
+        assert.deepEqual([made.edge, made.url, made.base_url], [edge, undefined, `https://${NAME}:${port}/v1`]);
+        await until('the new certificate', () => added.shell(`curl -fsS --noproxy '*' --cacert ${ca} --connect-to ::${host}: ${made.api_url}/readyz`));
+    }
+    for (const name of ['edge.conf', 'ctl.conf']) {
+        assert.doesNotMatch(readFileSync(added.file(name), 'utf8'), /^\[web\]/m);
+    }
+});
+
 test('behind_nginx_under_a_path', { skip: skipWithoutNginx }, async (t) => {
     const { ca, cert, key } = await makeAuthority(t), [port] = await freePorts(1), corp = await startProvider(t);
     const url = `https://127.0.0.1:${port}/tools/holdfast`;

@@ -60,12 +60,14 @@ static int write_edge_conf(struct expose *e, const char *as, const char *listen)
     const bool forwarded = e->in_container && e->mode == EXPOSE_OFF;
     struct ini_edit edits[EDITS_MAX] = {{0}}, *edit = edits;
     *edit++ = (struct ini_edit){"edge", "listen", api.text};
-    *edit++ = (struct ini_edit){"web", "listen", web.text};
-    *edit++ = (struct ini_edit){"web", "url", e->url.text};
-    *edit++ = (struct ini_edit){"web", "api_url", or_removed(&e->api_url)};
-    *edit++ = (struct ini_edit){"web", "key", or_removed(&e->key)};
-    *edit++ = (struct ini_edit){"web", "cert", or_removed(&e->cert)};
-    *edit++ = (struct ini_edit){"web", "forwarded", forwarded ? "true" : NULL};
+    if (e->has_web) {
+        *edit++ = (struct ini_edit){"web", "listen", web.text};
+        *edit++ = (struct ini_edit){"web", "url", e->url.text};
+        *edit++ = (struct ini_edit){"web", "api_url", or_removed(&e->api_url)};
+        *edit++ = (struct ini_edit){"web", "key", or_removed(&e->key)};
+        *edit++ = (struct ini_edit){"web", "cert", or_removed(&e->cert)};
+        *edit++ = (struct ini_edit){"web", "forwarded", forwarded ? "true" : NULL};
+    }
     if (e->trusted_proxies || e->before.proxied)
         *edit++ = (struct ini_edit){"edge", "trusted_proxies", e->trusted_proxies};
     if (read_others(e).courier_repeats_url)
@@ -115,7 +117,7 @@ static int write_files(struct expose *e, bool *changed)
     rights_restore_for_top(&e->place);
     if (rv == CTL_OK && e->mode == EXPOSE_PROXY)
         rv = expose_write_nginx(e);
-    if (rv == CTL_OK)
+    if (rv == CTL_OK && e->has_web)
         rv = INI_SET(e->c, e->place.dir, "ctl.conf", {"web", "url", e->url.text});
     if (rv == CTL_OK)
         rv = write_edge_conf(e, "edge.conf", e->listen);
@@ -198,8 +200,9 @@ static void report(struct expose *e, const struct own_edge *edge, const char *do
     const bool moved = strcmp(e->before.web.url, edge->web.url) != 0;
     const bool has_grown =
         setup_text(e->record, "node")[0] || disk_has(e->place.dir, "certs/edge-2.pem");
-    const struct disk_path ports =
-        disk_format("Open the ports %u and %u in your firewall", e->api_port, e->web_port);
+    struct disk_path ports = disk_format("Open the port %u in your firewall", e->api_port);
+    if (e->has_web)
+        ports = disk_format("Open the ports %u and %u in your firewall", e->api_port, e->web_port);
     const struct disk_path nginx =
         disk_format("Copy %s/" EXPOSE_NGINX_FILE " to /etc/nginx/conf.d/holdfast.conf, and reload "
                     "nginx. For another proxy, see docs/operate/tls.md",
@@ -233,6 +236,17 @@ static int read_edge(const struct expose *e, struct own_edge *edge)
     if (own_edge_read(edge, e->place.dir, why) != 0)
         return ctl_fail(e->c, CTL_USAGE, "config", "%s", why);
     return CTL_OK;
+}
+
+/* Without [web], edge.conf does not have the name by which clients call the edge. */
+static int read_changed_edge(const struct expose *e, struct own_edge *edge)
+{
+    const int rv = read_edge(e, edge);
+    if (rv == CTL_OK && !e->has_web) {
+        (void)snprintf(edge->api.url, OWN_URL_MAX, "%.*s", OWN_URL_MAX - 1, e->api_url.text);
+        memcpy(edge->api.local_url, edge->api.url, OWN_URL_MAX);
+    }
+    return rv;
 }
 
 int expose_restart_edge(struct ctl *c, const struct place *place, bool *done)
@@ -291,11 +305,6 @@ static int open_place(struct expose *e)
     if (rv == CTL_OK)
         rv = read_edge(e, &e->before);
     (void)rights_restore();
-    if (rv == CTL_OK && !e->before.web.listen[0])
-        return ctl_fail(e->c, CTL_USAGE, "config",
-                        "%s/edge.conf has no [web]. An added edge gets its address and names from "
-                        "'add-edge --host' and '--web-hosts'",
-                        e->place.dir);
     return rv;
 }
 
@@ -319,7 +328,7 @@ static int run(void *ctx, const struct args *a)
     if (rv == CTL_OK)
         rv = write_files(&e, &changed);
     if (rv == CTL_OK)
-        rv = read_edge(&e, &after);
+        rv = read_changed_edge(&e, &after);
     (void)rights_restore();
     if (rv == CTL_OK)
         rv = apply(&e, &after, changed, &done);

@@ -22,6 +22,7 @@ struct expose {
     /* The remaining fields are the plan. */
     enum expose_mode mode;
     bool in_container;
+    bool has_web; /* An added edge has no dashboard. */
     const char *listen;
     uint16_t api_port, web_port;
     struct disk_path url, api_url;

@@ -41,6 +41,18 @@ static int read_mode(struct expose *e)
     return CTL_OK;
 }
 
+/* The other modes need the URLs in [web], or the key of a CA. */
+static int check_added_edge(struct expose *e)
+{
+    if (e->mode == EXPOSE_TLS && args_given(e->a, "cert") && !args_given(e->a, "web-port"))
+        return CTL_OK;
+    return ctl_fail(e->c, CTL_USAGE, "config",
+                    "%s/edge.conf has no [web]. An added edge gets its address and names from "
+                    "'add-edge --host' and '--web-hosts'. Here it can only get your own "
+                    "certificate: give --host, --cert and --key",
+                    e->place.dir);
+}
+
 /* ---- where the edge listens ---- */
 
 static const char *usual_listen(const struct expose *e)
@@ -183,7 +195,10 @@ int expose_plan(struct expose *e)
 {
     e->in_container = yyjson_mut_ptr_get(e->record, "/flags/container") != NULL;
     e->trusted_proxies = args_text(e->a, "trusted-proxies");
+    e->has_web = e->before.web.listen[0] != '\0';
     int rv = read_mode(e);
+    if (rv == CTL_OK && !e->has_web)
+        rv = check_added_edge(e);
     if (rv == CTL_OK)
         rv = read_listen(e);
     if (rv != CTL_OK)

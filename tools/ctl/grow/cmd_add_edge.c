@@ -285,6 +285,15 @@ static void report_loopback_urls(struct add_edge *e, yyjson_mut_val *next, const
     }
 }
 
+/* The operator's own certificate is not handed over, because it would not be renewed there. */
+static void report_own_certificate(struct add_edge *e, yyjson_mut_val *next)
+{
+    if (e->folder.tls && disk_has(e->place.dir, "certs/" PLACE_PUBLIC_CERT))
+        handover_step(e->c, next,
+                      "To serve your own certificate, run there: sudo holdfastctl expose --host "
+                      "NAME --cert FILE --key FILE");
+}
+
 static void report_steps(struct add_edge *e)
 {
     struct ctl *c = e->c;
@@ -306,6 +315,8 @@ static void report_steps(struct add_edge *e)
         join = disk_format("There: sudo holdfastctl setup --join %s", f->name.text);
     }
     handover_step(c, next, join.text);
+    if (!f->same_machine)
+        report_own_certificate(e, next);
 }
 
 static int report(struct add_edge *e)
@@ -344,6 +355,7 @@ static void report_joined(struct add_edge *e)
     report_loopback_urls(e, next, "that machine's " CTL_CONF_SYSTEM_DIR);
     if (e->folder.tls)
         handover_step(c, next, HANDOVER_STEP_TRUST);
+    report_own_certificate(e, next);
 }
 
 static int join_by_ssh(struct add_edge *e, struct ssh_edge *ssh)

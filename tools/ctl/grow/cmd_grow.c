@@ -244,6 +244,11 @@ static int open_node(struct grow *g, const char *dir, unsigned n)
                    {"node", "peer_listen", peer.text});
 }
 
+static bool has_own_certificate(const struct grow *g)
+{
+    return g->edge.exposed && strstr(g->edge.web.cert, "certs/" PLACE_PUBLIC_CERT);
+}
+
 /* Lets the edge of machine n serve API and dashboard to other machines, with TLS. The public URLs
  * and the operator's certificate from `expose` stay. */
 static int open_edge(struct grow *g, const char *dir, unsigned n)
@@ -255,7 +260,7 @@ static int open_edge(struct grow *g, const char *dir, unsigned n)
     struct disk_path url = reach_address("https://", host, g->plan.web_port);
     if (g->edge.exposed)
         url = disk_format("%s", g->edge.web.url);
-    if (g->edge.exposed && strstr(g->edge.web.cert, "certs/" PLACE_PUBLIC_CERT))
+    if (has_own_certificate(g))
         cert = key = disk_path("certs", PLACE_PUBLIC_CERT);
     const int rv = INI_SET(g->c, dir, "ctl.conf", {"web", "url", url.text});
     if (rv != CTL_OK)
@@ -474,6 +479,8 @@ static void report_steps(struct grow *g)
         {by_hand, "Delete all copies of the folders"},
         {!by_hand && !g->edge.exposed, HANDOVER_STEP_TRUST},
         {!shares, reminder.text},
+        {has_own_certificate(g), "All edges serve your certificate, so point its name at them. "
+                                 "After each renewal, repeat 'holdfastctl expose' on each machine"},
     };
     yyjson_mut_val *next = out_list(c, "next");
     if (by_hand && needs_restart(g))
