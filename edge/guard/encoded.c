@@ -47,7 +47,10 @@ static bool is_readable(const char *bytes, size_t n)
 static bool is_all_text(struct proto_str base64)
 {
     char *bytes = malloc(base64.n);
-    const bool all = bytes == NULL || is_readable(bytes, edge_data_decode(base64, bytes, base64.n));
+    if (bytes == NULL)
+        return true;
+    const size_t n = edge_data_decode(base64, bytes, base64.n);
+    const bool all = n > 0 && is_readable(bytes, n);
     free(bytes);
     return all;
 }
@@ -62,7 +65,7 @@ static bool is_text(const char *type, struct proto_str base64)
     return begins_as_text(base64) && (!edge_text_mentions(type, media) || is_all_text(base64));
 }
 
-enum edge_encoded edge_encoded_kind(struct proto_str *string, yyjson_val *attachment)
+static enum edge_encoded strict_kind(struct proto_str *string, yyjson_val *attachment)
 {
     static const char *const names[] = {"mimeType", "mime_type", "media_type"};
     char head[HEAD_BYTES];
@@ -90,6 +93,21 @@ enum edge_encoded edge_encoded_kind(struct proto_str *string, yyjson_val *attach
     if (strspn(data.p, BASE64) < data.n || strspn(data.p, "=\r\n") == data.n)
         return EDGE_ENCODED_NOT;
     *string = data;
+    return EDGE_ENCODED_TEXT;
+}
+
+/* Decoders skip spaces and other foreign characters. So a malformed data URL is a text file, too, if
+ * it decodes to text. Otherwise it may hold plain words, and is scanned as it is. */
+enum edge_encoded edge_encoded_kind(struct proto_str *string, yyjson_val *attachment)
+{
+    static const char start[] = "data:text/";
+    const enum edge_encoded kind = strict_kind(string, attachment);
+    if (kind != EDGE_ENCODED_NOT || attachment == NULL)
+        return kind;
+    const struct proto_str base64 = edge_data_url(*string);
+    if (base64.n == 0 || strncasecmp(string->p, start, strlen(start)) != 0 || !is_all_text(base64))
+        return EDGE_ENCODED_NOT;
+    *string = base64;
     return EDGE_ENCODED_TEXT;
 }
 
@@ -147,12 +165,19 @@ bool edge_encoded_decode(struct edge_texts *texts)
     return true;
 }
 
+/* Returns the comma before the base64 of a data URL, or NULL. A parameter may have commas, too. */
+static const char *find_comma(const char *string, size_t n)
+{
+    const struct proto_str base64 = edge_data_url((struct proto_str){string, (uint32_t)n});
+    return base64.p != NULL ? base64.p - 1 : memchr(string, ',', n);
+}
+
 void edge_encoded_put(struct edge_edits *edits, const char *json, struct edge_span string,
                       const char *escaped)
 {
     const size_t n = strlen(escaped) + 1;
     const size_t room = sodium_base64_ENCODED_LEN(n, sodium_base64_VARIANT_ORIGINAL);
-    const char *comma = memchr(json + string.at, ',', string.end - string.at);
+    const char *comma = find_comma(json + string.at, string.end - string.at);
     char *base64 = malloc(room + n + EDGE_UNESCAPE_SLACK);
     size_t length = 0;
     if (base64 == NULL) {

@@ -130,8 +130,10 @@ static struct proto_str encoded_text(const struct prompt *p, const struct attach
     struct proto_str checked = c->whole;
     if (edge_encoded_kind(&checked, a->object) == EDGE_ENCODED_TEXT)
         return checked;
-    /* That reader takes neither an empty file, nor base64 with other characters in it. */
-    if (begins(c->label, "text/") && (c->base64.n == 0 || !p->d.guarded))
+    /* That reader takes neither an empty file, nor malformed base64 of a text with zero bytes. */
+    char first;
+    const bool is_empty = edge_data_decode(c->base64, &first, sizeof first) == 0;
+    if (begins(c->label, "text/") && (is_empty || !p->d.guarded))
         return c->base64;
     return (struct proto_str){0};
 }
