@@ -145,8 +145,10 @@ static void judge_one(struct edge_marks *m, struct edge_guard *g, const struct e
 {
     const bool fixed = (t->traits & EDGE_TEXT_FIXED) != 0;
     struct edge_verdict v = edge_policy_judge(g->policy, t->place, f);
-    if (mark.at >= mark.end ||
-        ((fixed || t->place == PROTO_PLACE_output) && is_in_placeholder(g, t, &mark)))
+    /* A model's thinking keeps its placeholders, signed or not, and returns in the next request. */
+    const bool by_model =
+        fixed || (t->traits & EDGE_TEXT_MODELS) != 0 || t->place == PROTO_PLACE_output;
+    if (mark.at >= mark.end || (by_model && is_in_placeholder(g, t, &mark)))
         return;
     if (fixed && v.action == PROTO_ACTION_redact)
         v.action = PROTO_ACTION_flag;
