@@ -62,6 +62,14 @@ test('F23_an_old_client_lists_only_the_limits_that_it_can_name', async () => {
     assert.deepEqual([limits.length, limits[0].rpm], [1, 60]);
 });
 
+test('F23_limit_put_warns_only_of_a_model_that_the_limit_cannot_count', async () => {
+    await importPrices(cluster, { 'dated-2026-01-01': priced({ input_cost_per_request: '0.01' }) });
+    const mistyped = await ctl('limit put --scope org --models dated,dtaed* --rpm 1');
+    const undated = await ctl('limit put --scope model --subject dated --rpm 1');
+    assert.equal(undated.notice, undefined);
+    assert.match(mistyped.notice, /^no model of the price catalogue matches 'dtaed\*'/);
+});
+
 test('F23_apply_identifies_a_rate_limit_by_its_subject_and_models', async () => {
     const wanted = [
         { scope: 'org', rpm: 60 }, { scope: 'org', models: ['a*', 'big'], rpm: 5 }, { scope: 'key', subject: 'ci', models: ['big'], tpm: 900 },

@@ -37,29 +37,46 @@ bool advice_same_models(const struct proto_budget_row *a, const struct proto_bud
     return has_patterns_of(a, b) && has_patterns_of(b, a);
 }
 
+struct patterns {
+    uint32_t n;
+    const struct proto_allowed *e;
+};
+
+/* Returns the patterns that the command has given to a budget or rate limit. */
+static struct patterns given_patterns(const struct admin_advice *a)
+{
+    const struct proto_limit_put *limit = &a->command.body.limit_put;
+    if (a->command.head.kind == PROTO_CMD_limit_put)
+        return (struct patterns){limit->models.n, limit->models.e};
+    const bool is_given = is_put(a) && a->command.body.budget_put.models.n > 0;
+    return (struct patterns){is_given ? a->budget.models.n : 0, a->budget.models.e};
+}
+
 static bool match_price(struct admin_advice *a, const union admin_row *row)
 {
-    for (uint32_t i = 0; i < a->budget.models.n; i++)
-        if (advice_pattern_counts(a, a->budget.models.e[i].model, row->prices.model))
+    const struct patterns models = given_patterns(a);
+    for (uint32_t i = 0; i < models.n; i++)
+        if (advice_pattern_counts(a, models.e[i].model, row->prices.model))
             a->unmatched &= ~(1u << i);
     return a->unmatched != 0;
 }
 
 bool advice_patterns(struct admin_advice *a)
 {
-    if (!is_put(a) || a->command.body.budget_put.models.n == 0)
+    const struct patterns models = given_patterns(a);
+    if (models.n == 0)
         return true;
     if (a->stage++ == 0) {
-        a->unmatched = (1u << a->budget.models.n) - 1;
+        a->unmatched = (1u << models.n) - 1;
         return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_prices}, match_price);
     }
-    for (uint32_t i = 0; a->code == PROTO_OK && i < a->budget.models.n; i++)
+    for (uint32_t i = 0; a->code == PROTO_OK && i < models.n; i++)
         if ((a->unmatched >> i & 1) &&
-            !proto_str_starts_with(a->budget.models.e[i].model, PROTO_TOOL_PREFIX))
+            !proto_str_starts_with(models.e[i].model, PROTO_TOOL_PREFIX))
             advice_say(a, a->out,
                        "no model of the price catalogue matches '%.*s': it counts only calls whose "
                        "client or route names the model so",
-                       ADVICE_STR(a->budget.models.e[i].model));
+                       ADVICE_STR(models.e[i].model));
     return true;
 }
 

@@ -41,15 +41,16 @@ static bool has(const struct admin_advice *a, unsigned dimension, struct proto_s
     return false;
 }
 
-/* A budget for a model also counts its dated names. */
+/* A budget or rate limit for a model also counts its dated names. */
 static bool has_subject(const struct admin_advice *a, unsigned dimension,
                         const struct advice_subject *s)
 {
     const struct admin_names *set = a->names[dimension];
     if (has(a, dimension, s->name))
         return true;
-    return set && s->role == ADVICE_BUDGET && s->dimension == PROTO_BY_model &&
-           a->level >= PROTO_LEVEL_DATED && admin_names_have_dated(set, s->name);
+    return set && (s->role == ADVICE_BUDGET || s->role == ADVICE_LIMIT) &&
+           s->dimension == PROTO_BY_model && a->level >= PROTO_LEVEL_DATED &&
+           admin_names_have_dated(set, s->name);
 }
 
 /* ---- reading ---- */

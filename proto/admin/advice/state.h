@@ -191,7 +191,7 @@ bool advice_same(struct admin_advice *a);
  * do so at its present pace. Without --at-risk, it finds such a budget's fullest name. */
 bool advice_risk(struct admin_advice *a);
 
-/* Warns of each model pattern of the budget that matches no model in the price catalogue. */
+/* Warns of each pattern of a budget or rate limit that matches no model in the price catalogue. */
 bool advice_patterns(struct admin_advice *a);
 /* Names the known aliases of the budget's models that the budget does not count. */
 bool advice_aliases(struct admin_advice *a);
