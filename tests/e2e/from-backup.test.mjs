@@ -165,7 +165,9 @@ test('setup --restore keeps every charge if only the configuration is lost', asy
     await machine.shell('find holdfast -mindepth 1 -maxdepth 1 ! -name data -exec rm -r {} +');
     await refuses(machine, FREE_PORTS, /holdfast-ledger salvage --data/);
     await machine.shell('holdfast-ledger salvage --data holdfast/data/node --to last && mv holdfast lost');
-    machine.stands = await machine.setup('--restore', 'last', '--yes', ...FREE_PORTS);
+    const restored = await machine.trySetup(['--json', '--restore', 'last', '--yes', ...FREE_PORTS], { https_proxy: 'http://127.0.0.1:9' }, true);
+    assert.match(restored.stdout, /The edge ignores \$https_proxy/, "the backup's release may not know [outbound]");
+    machine.stands = restored.json;
     await machine.run();
     await charged(machine, 1);
 });

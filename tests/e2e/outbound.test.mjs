@@ -181,6 +181,8 @@ test('F101_one_setting_takes_a_machine_through_Squid', { skip: skipWithoutSquid 
         assert.match(await m.call(), /resolve host ?name; the edge ignores \$HTTPS_PROXY.*set 'proxy' in \[outbound\]/);
         await m.change('--proxy', `ann:wrong@${PROXY}`);
         assert.match(await m.call(), /the proxy answered with status 407/);
+        await m.change('--proxy', `ann@${PROXY}`);
+        assert.match(JSON.stringify(m.stands), /user has no password/);
         writeFileSync(join(m.home, 'password'), `${PASSWORD}\n`);
         await m.change('--proxy', `http://ann%40corp@${PROXY}`, '--proxy-password-file', 'password');
         assert.match(await m.call(), /set 'extra_ca' in \[outbound\]/);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Writes [outbound] of edge.conf. A first setup takes what its flags leave open from the
- * environment. A join and a later setup change only the keys whose flags are given.
+ * environment. A join, a restore and a later setup change only the keys whose flags are given.
  *
  * The proxy's password goes only into a file of its own. So these flags are not in the record.
  */
@@ -33,9 +33,10 @@ static bool wants_no_proxy(const struct setup *s)
     return args_given(s->a, "proxy") && strcmp(args_text(s->a, "proxy"), "none") == 0;
 }
 
+/* A restored ledger may have the level of a release that cannot read [outbound]. */
 static bool takes_variables(const struct setup *s)
 {
-    return s->found == PLACE_NOTHING && !args_given(s->a, "join");
+    return s->found == PLACE_NOTHING && !args_given(s->a, "join") && !args_given(s->a, "restore");
 }
 
 /* ---- flags and variables ---- */
@@ -244,6 +245,10 @@ void setup_report_outbound(struct setup *s, yyjson_mut_val *notices)
                disk_format("The proxy comes from $%s%s. To change it, run setup with --proxy.",
                            variable,
                            args_given(s->a, "no-proxy") ? "" : ", its exceptions from $no_proxy"));
+    if (now.proxy.user[0] && !now.proxy.password[0])
+        notice(s, notices,
+               disk_format("The proxy's user has no password. Each --proxy replaces the whole "
+                           "login, so repeat it with --proxy-password-file."));
     if (s->extra_cas)
         notice(s, notices,
                disk_format("Outbound connections also trust the CAs of %s, which was copied.",
