@@ -9,6 +9,7 @@
 #define HOLDFAST_EDGE_DIALECT_ALLOWED_H
 
 #include "edge/dialect/error.h"
+#include "proto/openrouter_row.h"
 #include "proto/query.h"
 
 /* Returns 0 if the API key `who` may use the model. An allow-list permits the model if it contains
@@ -17,6 +18,8 @@
 static inline unsigned edge_allowed_lacks(const struct proto_identity *who, const char *model,
                                           const char *price)
 {
+    if (price[0] == '\0' || strcmp(price, model) == 0)
+        price = proto_openrouter_model(proto_str_of(model)).p;
     if (who->lists.n > 0)
         return proto_lists_refuse(who->lists, proto_str_of(model), proto_str_of(price));
     for (uint32_t i = 0; i < who->models.n; i++)

@@ -13,6 +13,7 @@
 #include "proto/base/str.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
+#include "proto/openrouter_row.h"
 #include "proto/query.h"
 
 #include <stdlib.h>
@@ -159,12 +160,28 @@ static bool goes_to_any(const struct edge_targets *targets, const char *name)
     return edge_targets_route(targets, name) == targets->any_route && !has_section(targets, name);
 }
 
+/* Returns the name by which a client calls the row's model. OpenRouter does not know the name of the
+ * row itself. NULL: another row has that name, and lists the model. */
+static const char *called_name(const struct listing *l, const struct edge_price *row)
+{
+    const char *model = proto_openrouter_model(proto_str_of(row->model)).p;
+    const struct edge_route *route =
+        model[0] != '\0' ? edge_targets_route(l->view->targets, model) : NULL;
+    while (route != NULL && !route->provider->kind->chooses_hosts)
+        route = route->next;
+    if (route == NULL)
+        return row->model;
+    return edge_prices_find(l->ctx->prices, model) == NULL ? model : NULL;
+}
+
 /* The model that a prefix serves with this row: its name, or the MODEL of PROVIDER/MODEL. NULL: none. */
 static const char *prefixed_model(const struct listing *l, const struct edge_price *row)
 {
     const struct edge_context *ctx = l->ctx;
     const struct edge_targets *targets = l->view->targets;
-    const char *name = row->model, *slash = strchr(name, '/');
+    const char *name = called_name(l, row), *slash = strchr(row->model, '/');
+    if (name == NULL)
+        return NULL;
     if (!has_section(targets, name) && !goes_to_any(targets, name))
         return name;
     if (slash == NULL || has_section(targets, slash + 1) || goes_to_any(targets, slash + 1) ||
@@ -230,9 +247,11 @@ static void find_names(struct names *names, const struct listing *l,
         add_prefixed(names, l);
     if (targets->any_route == NULL || (who->models.n == 0 && add_listed(names, l)))
         return;
-    for (uint32_t i = 0; (price = edge_prices_at(l->ctx->prices, i)) != NULL; i++)
-        if (goes_to_any(targets, price->model) && !edge_models_is_option(price->model))
-            add_name(names, price->model);
+    for (uint32_t i = 0; (price = edge_prices_at(l->ctx->prices, i)) != NULL; i++) {
+        const char *name = called_name(l, price);
+        if (name != NULL && goes_to_any(targets, name) && !edge_models_is_option(name))
+            add_name(names, name);
+    }
 }
 
 void edge_models_each_offered(struct edge_context *ctx, const struct proto_identity *who,

@@ -4,6 +4,7 @@
 #include "ledger/core/access.h"
 #include "ledger/core/account.h"
 #include "ledger/core/batch/batch.h"
+#include "ledger/core/billing/topup.h"
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_binding.h"
 #include "ledger/core/budget_others.h"
@@ -17,8 +18,8 @@
 #include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/refusing.h"
-#include "ledger/core/billing/topup.h"
 #include "proto/message/tentative.h"
+#include "proto/openrouter_row.h"
 
 #include <errno.h>
 #include <sys/param.h>
@@ -137,12 +138,22 @@ static bool answer_again(struct core_machine *m, struct core_command *x)
 }
 
 /* ---- the checks, in their order ---- */
+/* Returns the candidate with the two names that a list may have for it. */
+static struct proto_candidate as_listed(const struct core_machine *m, const struct proto_reserve *c,
+                                        uint32_t i)
+{
+    struct proto_candidate v = plain(c, i);
+    if (v.price.n == 0 && m->group.level >= PROTO_LEVEL_KEY_PATTERNS)
+        v.price = proto_openrouter_model(v.model);
+    return v;
+}
+
 /* p, bytes: the list of a key or child key, which is not empty. */
 static bool model_allowed(const struct core_machine *m, const uint8_t *p, size_t bytes,
                           const struct proto_reserve *c, uint32_t i)
 {
     const uint8_t *end = p + bytes;
-    const struct proto_candidate v = plain(c, i);
+    const struct proto_candidate v = as_listed(m, c, i);
     if (v.model.n == 0)
         return !is_direct(c);
     for (; p < end && end - p > p[0]; p += 1 + p[0]) {
@@ -171,7 +182,7 @@ static unsigned refusing_list(struct core_machine *m, const struct core_command 
     }
     if (!core_lists_any(x->org))
         return 0;
-    const struct proto_candidate v = plain(c, i);
+    const struct proto_candidate v = as_listed(m, c, i);
     return v.model.n > 0 || is_direct(c) ? core_lists_refuse(m, x, key, &v) : 0;
 }
 

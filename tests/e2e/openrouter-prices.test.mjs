@@ -89,12 +89,27 @@ test('setup loads the list with its overrides and fees, and a call pays the repo
     assert.deepEqual(await pricesOf('acme/sonar'), { input: 1, output: 2, request: 5000 });
     assert.deepEqual(await pricesOf('acme/fees'),
         { input: 1, output: 2, cache_read: 0.1, cache_write: 1.25, cache_write_1h: 2, request: 2000, web_search: 10_000 });
+    await assert.rejects(m.ctl('price', 'show', 'acme/plain'), /it has openrouter\/acme\/plain/);
     const row = await m.ctl('price', 'show', 'openrouter/acme/plain');
     assert.deepEqual([row.max_input, row.max_output], [200_000, 8000]);
     assert.deepEqual(await outcomeOf('acme/fees'), { prompt: 1, completion: 2, request: 0.002 });
     assert.deepEqual(await outcomeOf('acme/plain:free'), { prompt: 0, completion: 0, request: 0 });
     assert.equal(Number((await m.call('acme/plain')).headers.get('x-holdfast-request-cost')), COST);
     assert.ok((await m.ctl('price', 'list')).built_in, 'the other prices keep their date');
+});
+
+test("lists of models have OpenRouter's own names, although the rows begin with openrouter/", async (t) => {
+    const { key: first, stands: { org, base_url: url } } = m;
+    t.after(() => { m.key = first; });
+    await m.ctl('team', 'create', '--org', org, '--name', 'few');
+    await m.ctl('team', 'set', '--org', org, '--team', 'few', '--models', 'acme/plain');
+    for (const limit of [['--models', 'acme/plain'], ['--models', 'openrouter/acme/plain'], ['--models', '*plain'], ['--team', 'few']]) {
+        m.key = (await m.ctl('key', 'create', '--org', org, ...limit)).api_key;
+        assert.deepEqual(await outcomeOf('acme/plain'), { prompt: 1, completion: 2, request: 0 }, `${limit}`);
+        assert.equal(await outcomeOf('acme/fees'), 'model_not_allowed', `${limit}`);
+        const { data } = await (await fetch(`${url}/models`, { headers: { authorization: `Bearer ${m.key}` } })).json();
+        assert.deepEqual(data.map(({ id }) => id), ['acme/plain'], `${limit}`);
+    }
 });
 
 test('price update takes from the map only what the list lacks, and a model without a bound stays refused', async () => {

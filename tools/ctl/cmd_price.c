@@ -4,6 +4,7 @@
 #include "tools/ctl/price/price.h"
 
 #include "proto/admin/price.h"
+#include "proto/openrouter_row.h"
 #include "tools/ctl/price/surplus.h"
 
 #include <stdio.h>
@@ -343,7 +344,8 @@ static int show(void *ctx, const struct args *a)
     if (rv != CTL_OK)
         return rv;
     while ((row = yyjson_mut_arr_remove_first(all)) && strcmp(model_of(row), a->operand) != 0)
-        if (strcasecmp(model_of(row), a->operand) == 0)
+        if (strcasecmp(model_of(row), a->operand) == 0 ||
+            strcmp(proto_openrouter_model(proto_str_of(model_of(row))).p, a->operand) == 0)
             similar = model_of(row);
     if (!row)
         return ctl_fail(c, CTL_REFUSED, "NOT_FOUND", "the active catalogue has no model '%s'; %s%s",
