@@ -39,6 +39,36 @@ static void remember_betas(struct edge_exchange *x)
         (struct edge_beta_memory){of, x->ctx->betas_until_ms, x->plan.amends.refused};
 }
 
+/* Returns whether a document in these blocks of a message, or in a tool's result, is a URL. */
+static bool has_document_url(yyjson_val *blocks, bool in_result)
+{
+    yyjson_arr_iter each = yyjson_arr_iter_with(blocks);
+    for (yyjson_val *block; (block = yyjson_arr_iter_next(&each)) != NULL;) {
+        yyjson_val *source = yyjson_obj_get(block, "source");
+        if (yyjson_equals_str(yyjson_obj_get(block, "type"), "document") &&
+            yyjson_equals_str(yyjson_obj_get(source, "type"), "url"))
+            return true;
+        if (!in_result && has_document_url(yyjson_obj_get(block, "content"), true))
+            return true;
+    }
+    return false;
+}
+
+/* OpenAI takes a file by its URL in a response, but not in a chat. */
+static bool needs_response_for_url(const struct edge_request *r)
+{
+    const struct edge_provider *provider = r->route->provider;
+    if (r->call.dialect->schema != EDGE_SCHEMA_MESSAGES || provider->kind->file_urls ||
+        edge_dialect_upstream(r->call.dialect, r->route) != &edge_dialect_chat ||
+        !edge_provider_speaks(provider, edge_dialect_responses.upstream_path))
+        return false;
+    yyjson_arr_iter each = yyjson_arr_iter_with(yyjson_obj_get(r->call.root, "messages"));
+    for (yyjson_val *message; (message = yyjson_arr_iter_next(&each)) != NULL;)
+        if (has_document_url(yyjson_obj_get(message, "content"), false))
+            return true;
+    return false;
+}
+
 struct edge_amends exchange_amends(const struct edge_exchange *x)
 {
     if (exchange_was_amended(x))
@@ -47,6 +77,8 @@ struct edge_amends exchange_amends(const struct edge_exchange *x)
         edge_habits_amends(&exchange_profile(x)->habits, uv_now(x->ctx->loop));
     amends.refused = recall_betas(x);
     exchange_recall_repairs(x, &amends);
+    if (x->request.call.parts.outside && needs_response_for_url(&x->request))
+        amends.as_response = true;
     return amends;
 }
 
