@@ -185,9 +185,9 @@ static void add_redirects(struct attention_list *list, const struct edge_context
         const struct edge_price *row = redirected_row(ctx, &r);
         if (row != NULL)
             attention_say(list, ATTENTION_low_price, r.sent, 0,
-                          "Copy that price with 'holdfastctl price set --like', so that every hold "
-                          "covers it. To keep a price of your own, name its row in the route's "
-                          "price_model.",
+                          "Let clients name that model, so that every hold covers it. Or set the "
+                          "alias's price with 'holdfastctl price set'. That price then applies, "
+                          "whichever model answers.",
                           "The provider %s answers %s with a more expensive model, so such calls "
                           "pay the price of %s.",
                           r.provider, r.sent, row->model);

@@ -224,13 +224,13 @@ static void on_part(struct admin_call *c, const struct ledger_answer *a)
 static void send_next(struct admin_call *c)
 {
     struct change *change = c->own;
-    char source[sizeof "set " + PROTO_NAME_MAX];
+    char source[sizeof PRICE_SET + PROTO_NAME_MAX];
     const uint32_t changed = admin_price_compare(c, &change->old, &change->next);
     if (change->is_rollback) {
         (void)snprintf(source, sizeof source, PRICE_ROLLBACK "%u", change->to);
         yyjson_mut_obj_add_uint(c->doc, c->out, "to", change->to);
     } else {
-        (void)snprintf(source, sizeof source, "set %s", change->model);
+        (void)snprintf(source, sizeof source, PRICE_SET "%s", change->model);
         admin_price_warn(c, &change->old, &change->edit);
     }
     if (change->dry_run || changed == 0) {

@@ -136,7 +136,7 @@ const struct edge_price *edge_resold_row_missed(const struct edge_prices *prices
     if (row == NULL || !edge_route_resells(route) || !prices_go_by_model(prices, route))
         return NULL;
     const struct edge_price *resold = find_by_kind(prices, route, row->model);
-    if (resold == NULL || edge_price_blended(row) <= 0 || !prices_cost_more(resold, row))
+    if (resold == NULL || prices_may_be_own(prices, row) || !prices_cost_more(resold, row))
         return NULL;
     return prices_origin_of(prices, row) != PRICES_ORIGIN_OPERATOR ? resold : NULL;
 }

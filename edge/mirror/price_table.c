@@ -47,6 +47,7 @@ void price_table_free(struct price_table *t)
         free_price(&t->price[i]);
     free(t->price);
     free(t->slot);
+    free(t->by_hand);
     free(t);
 }
 

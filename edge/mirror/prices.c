@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Loading a catalogue takes three steps: ask for the active version; if it is another one, ask for
- * all pages of prices; ask for the version again, to be sure that all pages were of the same one.
+ * Loading a catalogue takes four steps: ask for the active version; if it is another one, ask for
+ * all pages of prices; ask which of them were set by hand; ask for the version again, to be sure that
+ * all pages were of the same one.
  */
 #include "edge/mirror/prices.h"
 
@@ -8,12 +9,14 @@
 #include "edge/mirror/prices_int.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
+#include "proto/message/price_source.h"
 #include "proto/row.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 
-enum step { STEP_IDLE, STEP_VERSION, STEP_PAGES, STEP_CONFIRM };
+enum step { STEP_IDLE, STEP_VERSION, STEP_PAGES, STEP_BY_HAND, STEP_CONFIRM };
 
 struct edge_prices {
     uv_loop_t *loop;
@@ -83,6 +86,18 @@ static void activate(struct edge_prices *p)
         p->on_loaded(p->loaded_arg);
 }
 
+static bool tells_by_hand(const struct edge_prices *p)
+{
+    return ledger_client_level(p->link) >= PROTO_PRICES_BY_HAND_LEVEL;
+}
+
+/* A copy from before that level is loaded again. */
+static bool is_current(const struct edge_prices *p, uint32_t version)
+{
+    return p->active != NULL && p->active->version == version &&
+           (p->active->by_hand != NULL || !tells_by_hand(p));
+}
+
 static void take_totals(struct edge_prices *p, struct proto_answer *answer)
 {
     struct proto_totals_row row;
@@ -94,8 +109,7 @@ static void take_totals(struct edge_prices *p, struct proto_answer *answer)
         activate(p);
         p->loaded = true;
         finish(p, true);
-    } else if (row.price_version == 0 ||
-               (p->active != NULL && p->active->version == row.price_version)) {
+    } else if (row.price_version == 0 || is_current(p, row.price_version)) {
         p->loaded = true; /* there is no catalogue, or no newer one */
         finish(p, true);
     } else if (p->step == STEP_CONFIRM) {
@@ -111,6 +125,31 @@ static void take_totals(struct edge_prices *p, struct proto_answer *answer)
     }
 }
 
+static bool take_row(struct edge_prices *p, const struct proto_price *row)
+{
+    struct price_table *t = p->incoming;
+    if (p->step == STEP_PAGES) {
+        p->rows++;
+        return price_table_add(t, row) == 0;
+    }
+    char model[PROTO_NAME_MAX + 1];
+    (void)snprintf(model, sizeof model, "%.*s", (int)row->model.n, row->model.p);
+    const struct edge_price *price = price_table_find(t, model);
+    if (price != NULL)
+        t->by_hand[price - t->price] = true;
+    return true;
+}
+
+static void ask_by_hand(struct edge_prices *p)
+{
+    p->after = 0;
+    p->incoming->by_hand = calloc(p->incoming->n + 1, sizeof *p->incoming->by_hand);
+    if (p->incoming->by_hand == NULL)
+        finish(p, false);
+    else
+        ask(p, STEP_BY_HAND);
+}
+
 static void take_page(struct edge_prices *p, struct proto_answer *answer)
 {
     struct proto_str bytes;
@@ -118,15 +157,16 @@ static void take_page(struct edge_prices *p, struct proto_answer *answer)
     while (proto_answer_row(answer, &bytes)) {
         struct proto_price row;
         struct proto_reader r = proto_reader_over(bytes.p, bytes.n);
-        if (!proto_price_get(&r, &row) || price_table_add(p->incoming, &row) < 0) {
+        if (!proto_price_get(&r, &row) || !take_row(p, &row)) {
             finish(p, false);
             return;
         }
-        p->rows++;
     }
     if (next != 0 && next > p->after) {
         p->after = next;
-        ask(p, STEP_PAGES);
+        ask(p, p->step);
+    } else if (p->step == STEP_PAGES && tells_by_hand(p)) {
+        ask_by_hand(p);
     } else {
         ask(p, STEP_CONFIRM);
     }
@@ -139,7 +179,7 @@ static void on_answer(void *arg, const struct ledger_answer *a)
         if (!p->complained)
             base_log(BASE_LOG_WARN, "ledger_check_failed", BASE_S("detail", a->detail), NULL);
         finish(p, false);
-    } else if (p->step == STEP_PAGES) {
+    } else if (p->step == STEP_PAGES || p->step == STEP_BY_HAND) {
         take_page(p, a->answer);
     } else {
         take_totals(p, a->answer);
@@ -149,9 +189,10 @@ static void on_answer(void *arg, const struct ledger_answer *a)
 static void ask(struct edge_prices *p, enum step step)
 {
     struct proto_query query = {.head = {.kind = PROTO_QUERY_totals}};
-    if (step == STEP_PAGES) {
+    if (step == STEP_PAGES || step == STEP_BY_HAND) {
         query.head.kind = PROTO_QUERY_prices;
         query.head.after = p->after;
+        query.head.of = step == STEP_BY_HAND ? PROTO_PRICES_BY_HAND : 0;
     }
     p->step = step;
     /* Pages are read linearizably, too: a node that is behind could send rows of another version.
@@ -202,6 +243,13 @@ const struct edge_price *edge_prices_find(const struct edge_prices *p, const cha
 bool prices_go_by_model(const struct edge_prices *p, const struct edge_route *route)
 {
     return route->price_model[0] == '\0' && ledger_client_level(p->link) >= PROTO_LEVEL_PRICING;
+}
+
+/* No update makes a model free, so $0 is the operator's choice, too. */
+bool prices_may_be_own(const struct edge_prices *p, const struct edge_price *row)
+{
+    const struct price_table *t = p->active;
+    return t->by_hand == NULL || t->by_hand[row - t->price] || edge_price_blended(row) <= 0;
 }
 
 const struct edge_price *edge_prices_scaled(const struct edge_prices *p,

@@ -11,7 +11,11 @@
 
 /* Returns whether the target's row is found by its model, as it names no price_model. */
 bool prices_go_by_model(const struct edge_prices *p, const struct edge_route *route);
+/* Returns whether the operator has set the row's prices, or the ledger cannot tell that. Such a row
+ * gives way to no more expensive one. `row` has no factor. */
+bool prices_may_be_own(const struct edge_prices *p, const struct edge_price *row);
 
+/* A whole catalogue can have the operator's prices, too. Only a comparison finds those. */
 enum prices_origin {
     PRICES_ORIGIN_VENDOR,   /* The row costs what its vendor is known to ask. */
     PRICES_ORIGIN_OPERATOR, /* The vendor is known to ask another price. */

@@ -109,12 +109,20 @@ static const struct edge_price *floor_of(const struct edge_try *t, const struct 
     return edge_floor_row(&calls, told_model(t, a));
 }
 
+/* The rows are compared without options and factors, because those are rounded. */
+static bool is_above_own_row(const struct edge_try *t, const struct edge_price *floor,
+                             const struct proto_units *units)
+{
+    const struct edge_price *own = edge_prices_row(t->prices, t->route, t->call->model);
+    return own == NULL || edge_floor_is_above(own, floor, units);
+}
+
 int64_t edge_floor_units_cost(const struct edge_try *t, const struct edge_answer *a,
                               const struct edge_price *price, unsigned class,
                               const struct proto_units *units)
 {
     const struct edge_price *row = edge_floor_may_apply(t, a) ? floor_of(t, a) : NULL;
-    if (row == NULL)
+    if (row == NULL || !is_above_own_row(t, row, units))
         return edge_units_cost(price, class, units);
     const char *region = a->meter->usage.region;
     uint32_t factor_ppm = t->route->factor_ppm;

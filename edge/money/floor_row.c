@@ -65,6 +65,17 @@ bool edge_row_has_class(const struct edge_price *row, unsigned class)
     return false;
 }
 
+bool edge_floor_is_above(const struct edge_price *price, const struct edge_price *floor,
+                         const struct proto_units *units)
+{
+    const int64_t input = edge_units_input(units);
+    for (unsigned unit = PROTO_UNIT_input; unit <= PROTO_UNIT_output; unit++)
+        if (proto_price_of(floor->points, floor->n_points, PROTO_CLASS_standard, unit, input) >
+            proto_price_of(price->points, price->n_points, PROTO_CLASS_standard, unit, input))
+            return true;
+    return false;
+}
+
 int64_t edge_floor_cost(const struct edge_price *price, const struct edge_price *floor,
                         unsigned class, const struct proto_units *units)
 {

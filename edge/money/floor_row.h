@@ -28,6 +28,10 @@ const struct edge_price *edge_floor_row_expected(const struct edge_floor_calls *
 void edge_floor_note(const struct edge_floor_calls *c, const char *told);
 
 bool edge_row_has_class(const struct edge_price *row, unsigned class);
+/* Returns whether the floor's input or output costs more in a call of this length. Two rows may differ
+ * only for long prompts, and a shorter call then keeps its price exactly. */
+bool edge_floor_is_above(const struct edge_price *price, const struct edge_price *floor,
+                         const struct proto_units *units);
 /* Returns what the units cost by `price`, but at least by `floor`. A discount or a search that `floor`
  * does not list is taken from `price`. */
 int64_t edge_floor_cost(const struct edge_price *price, const struct edge_price *floor,

@@ -13,15 +13,6 @@
 
 enum { AUDITS_MAX = 4096 }; /* Beyond so many of the cluster's audit records, no date is known. */
 
-/* The record of a price_import begins with "active=VERSION", before and after. */
-static uint64_t active_in(const char *state, size_t n)
-{
-    char text[32];
-    attention_copy_text(text, sizeof text, core_str(state, n));
-    const char *number = base_after(text, "active=");
-    return number != NULL ? strtoull(number, NULL, 10) : 0;
-}
-
 /* Follows the versions back to the last whole catalogue. A rollback skips those that it undid. */
 static int64_t find_date(struct core_machine *m)
 {
@@ -32,8 +23,8 @@ static int64_t find_date(struct core_machine *m)
             core_get_numbered(m, CORE_TABLE_audit, &cluster, m->group.audits - i);
         if (a == NULL || a->kind != PROTO_CMD_price_import)
             continue;
-        const uint64_t version = active_in(a->text + a->before_n, a->after_n);
-        if (version > wanted || version == active_in(a->text, a->before_n))
+        const uint64_t version = prices_active_in(core_str(a->text + a->before_n, a->after_n));
+        if (version > wanted || version == prices_active_in(core_str(a->text, a->before_n)))
             continue;
         char source[PROTO_NAME_MAX + 1];
         const struct proto_str tagged = core_str(a->text + a->before_n + a->after_n, a->reason_n);

@@ -2,7 +2,6 @@
 #include "ledger/core/catalogue.h"
 
 #include "ledger/core/handler.h"
-#include "ledger/core/page.h"
 #include "proto/price.h"
 
 uint32_t core_price_row(struct core_machine *m, uint32_t version, struct proto_str model)
@@ -160,34 +159,3 @@ static void import_run(struct core_machine *m, struct core_command *x)
 
 const struct core_handler core_handle_price_import = {
     .check = import_check, .run = import_run, .org = CORE_ORG_NONE};
-
-/* ---- queries ---- */
-static bool price_row(struct page *p, const struct core_price *s)
-{
-    struct proto_price v = {.model = core_str(s->model, s->model_n),
-                            .max_input = s->max_input,
-                            .max_output = s->max_output};
-    v.points.n = s->points;
-    memcpy(v.points.e, s->point, s->points * sizeof s->point[0]);
-    RETURN_ROW(p, price, &v)
-}
-
-/* The upper half of `after` names a version; 0: the active one. It stands there and not in `of`,
- * because a node that does not know it must give no rows of another version. */
-static void list_prices(struct page *p)
-{
-    const uint32_t active = p->m->group.price_version, asked = (uint32_t)(p->q->after >> 32);
-    if (asked > active)
-        return; /* the rows of an import under way are no prices yet */
-    for (uint32_t done = (uint32_t)p->q->after; done < CORE_PRICE_ROWS_MAX; done++) {
-        const struct core_price *s = core_price_get(p->m, asked != 0 ? asked : active, done + 1);
-        if (!s)
-            return;
-        if (!price_row(p, s)) {
-            p->next = done;
-            return;
-        }
-    }
-}
-
-const struct core_reader core_read_prices = {.rows = list_prices};

@@ -11,8 +11,6 @@
 #include <stdio.h>
 #include <strings.h>
 
-enum { TAG_DIGITS = 8, TAG_BYTES = TAG_DIGITS + 2 /* " #1a2b3c4d" */ };
-
 /* ---- typed prices ---- */
 
 const char *prices_pieces(unsigned unit)
@@ -89,23 +87,13 @@ static int cut(const char *text, size_t most)
     return (int)n;
 }
 
-struct proto_str prices_without_tag(struct proto_str source)
-{
-    uint8_t tag[TAG_DIGITS / 2];
-    if (source.n > TAG_BYTES && memcmp(source.p + source.n - TAG_BYTES, " #", 2) == 0 &&
-        proto_hex_parse((struct proto_str){source.p + source.n - TAG_DIGITS, TAG_DIGITS}, tag,
-                        sizeof tag))
-        source.n -= TAG_BYTES;
-    return source;
-}
-
 void prices_name_source(const char *source, bool unique, char name[PROTO_NAME_MAX + 1])
 {
     uint32_t tag;
     base_random(&tag, sizeof tag);
     if (unique)
         (void)snprintf(name, PROTO_NAME_MAX + 1, "%.*s #%08x",
-                       cut(source, PROTO_NAME_MAX - TAG_BYTES), source, (unsigned)tag);
+                       cut(source, PROTO_NAME_MAX - PRICE_TAG_BYTES), source, (unsigned)tag);
     else
         (void)snprintf(name, PROTO_NAME_MAX + 1, "%.*s", cut(source, PROTO_NAME_MAX), source);
 }

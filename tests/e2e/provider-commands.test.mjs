@@ -279,11 +279,38 @@ test('F92 after setup, hosts are capped, a call costs what xAI and OpenRouter re
     assert.equal(await costOf('gpt-5.6-luna', { machine }), 0.00007);
 
     // A notice names a model that is answered with a more expensive one, until its advice is followed.
-    answering = 'gpt-5.6-terra';
-    assert.equal(await costOf('gpt-5.6-luna', { machine }), 0.00014);
-    assert.match((await until('the notice', notice)).text, /foundry answers gpt-5.6-luna with .* price of gpt-5.6-terra/);
-    await machine.ctl('price', 'set', 'azure/gpt-5.6-luna', '--like', 'gpt-5.6-terra');
+    const price = async (...words) => {
+        await machine.ctl('price', ...words);
+        await machine.ctl('provider', 'list'); // The edge first reads the newest prices.
+    };
+    answering = 'gpt-4o';
+    const aliasCost = () => costOf('gpt-4o-mini', { machine });
+    await price('set', 'gpt-4o-mini', '--max-output', '1000');
+    assert.equal((await aliasCost()).toFixed(8), GPT_4O_COST.toFixed(8), 'a limit is no price');
+    assert.match((await until('the notice', notice)).text, /openai answers gpt-4o-mini with .* price of gpt-4o/);
+    await price('set', 'gpt-4o-mini', '--input', '1', '--output', '1');
+    assert.equal(await aliasCost(), 0.00002);
     await until('the end of the notice', async () => await notice() === undefined);
+    await price('set', 'gpt-4o-mini', '--input', '2', '--source', 'our contract');
+    assert.equal(await aliasCost(), 0.00003);
+
+    // A large merge is a catalogue. Small ones are the operator's, even if they fill several pages.
+    const merge = async (name, rows) => {
+        const row = { litellm_provider: 'openai', mode: 'chat', input_cost_per_token: 1e-6, output_cost_per_token: 1e-6 };
+        const file = join(machine.home, 'merged.json');
+        writeFileSync(file, JSON.stringify(Object.fromEntries(Array.from({ length: rows }, (_, i) => [`${name}${i}`, row]))));
+        await price('import', '--merge', file);
+        return costOf(`${name}99`, { machine });
+    };
+    assert.deepEqual([await merge('gpt-a', 200), await merge('gpt-b', 200), await merge('gpt-c', 201)], [0.00002, 0.00002, GPT_4O_COST]);
+    await price('set', 'gpt-c99', '--input', '2');
+    await price('rollback');
+    assert.deepEqual([await costOf('gpt-c99', { machine }), await aliasCost()], [GPT_4O_COST, 0.00003]);
+
+    // The operator's price also comes before Azure's row.
+    await price('set', 'azure/gpt-5.6-agreed', '--input', '5', '--output', '5');
+    await price('set', 'gpt-5.6-agreed', '--input', '1', '--output', '1');
+    assert.equal(await costOf('gpt-5.6-agreed', { machine }), 0.00002);
 });
 
 test('budget put names the known aliases that the budget does not count', async () => {

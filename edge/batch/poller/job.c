@@ -196,10 +196,10 @@ static void on_line(void *arg, const struct edge_meter *meter, const struct prot
     const struct edge_price *floor = edge_floor_row(&calls, edge_floor_told(meter));
     int64_t nanos = edge_units_cost(price, PROTO_CLASS_batch, units);
     group->nanos = edge_sum(group->nanos, nanos);
-    if (floor != NULL) {
+    if (floor != NULL && edge_floor_is_above(price, floor, units))
         nanos = edge_floor_cost(price, floor, PROTO_CLASS_batch, units);
+    if (floor != NULL)
         edge_floor_note(&calls, edge_floor_told(meter));
-    }
     group->due_nanos = edge_sum(group->due_nanos, nanos);
 }
 

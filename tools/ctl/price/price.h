@@ -20,10 +20,6 @@ enum {
     PRICE_LABEL_MAX = 64,
     PRICE_URL_SHOWN = 256,
     PRICE_DOWNLOAD_MS = 120000,
-    /* `price update` does not overwrite prices that the operator has set by hand. Prices from
-     * `price import --merge` count as set by hand only if the import changed at most this many
-     * rows. */
-    PRICE_HAND_ROWS_MAX = 200,
     PRICE_USE_DAYS = 30,
     PRICE_PATIENCE_MS = 3000, /* Optional queries to the ledger give up after this time. */
 };

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Where prices came from. A row does not say it. But the ledger keeps the rows of every version,
- * and its audit trail has the source of each one.
+ * Reads the sources of the versions from the audit trail (proto/message/price_source.h).
  */
 #include "proto/base/str.h"
 #include "tools/ctl/price/price.h"
@@ -57,18 +56,15 @@ void price_history_close(struct price_history *h)
     *h = (struct price_history){0};
 }
 
-/* --source is free text, and "update from the sales team" is no `price update`. */
 static bool is_update(const struct price_version *v)
 {
-    return base_after(v->source, PRICE_UPDATE "https://") ||
-           base_after(v->source, PRICE_UPDATE "http://");
+    return prices_source_is_update(proto_str_of(v->source));
 }
 
 /* 0: it is no rollback. */
 static uint64_t restored_by(const struct price_version *v)
 {
-    const char *number = base_after(v->source, PRICE_ROLLBACK);
-    return number && number[strspn(number, "0123456789")] == '\0' ? strtoul(number, NULL, 10) : 0;
+    return prices_version_after(proto_str_of(v->source), PRICE_ROLLBACK);
 }
 
 const char *price_history_built_in(const struct price_history *h)
@@ -107,8 +103,7 @@ bool price_history_has_openrouter(const struct price_history *h)
 
 static bool is_by_hand(const struct price_version *v)
 {
-    return !v->whole && !base_after(v->source, PRICE_BUILT_IN) && !is_update(v) &&
-           restored_by(v) == 0;
+    return !v->whole && prices_source_is_by_hand(proto_str_of(v->source));
 }
 
 void price_name_by_hand(struct price_change *change, const char *verb, const char *source)

@@ -262,9 +262,9 @@ static int set(void *ctx, const struct args *a)
     if (args_given(a, "like"))
         s.like = proto_plain_trim(proto_str_of(args_text(a, "like")));
     if (args_given(a, "source"))
-        price_name_by_hand(&change, "set ", args_text(a, "source"));
+        price_name_by_hand(&change, PRICE_SET, args_text(a, "source"));
     else
-        (void)snprintf(change.source, sizeof change.source, "set %s", s.model);
+        (void)snprintf(change.source, sizeof change.source, PRICE_SET "%s", s.model);
     out_text(c, c->out, "model", s.model);
     return price_change(c, a, &change);
 }
