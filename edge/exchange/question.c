@@ -146,7 +146,7 @@ bool exchange_find_texts(struct edge_exchange *x, struct edge_texts *texts)
 {
     struct edge_call *call = &x->request.call;
     struct edge_error error;
-    const bool found = edge_call_reopen(call, &error) && edge_texts_find(texts, call->root, false);
+    const bool found = edge_call_reopen(call, &error) && edge_texts_of_call(texts, call);
     return edge_guard_check(&x->guard->is, found ? 0 : -ENOMEM);
 }
 

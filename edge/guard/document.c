@@ -229,7 +229,7 @@ bool edge_guard_request(struct edge_guard *g, const struct edge_call *call, stru
         !edge_prompt_add(call, base_buf_at(&g->policy->prompt), &edits))
         edge_guard_fail(g, 400, "its system prompt is neither a text nor a list");
     if (g->policy->n > 0 &&
-        edge_guard_check(g, edge_texts_find(&texts, call->root, false) ? 0 : -ENOMEM))
+        edge_guard_check(g, edge_texts_of_call(&texts, call) ? 0 : -ENOMEM))
         do_job((struct job){.g = g, .texts = &texts, .scans = true}, start_of(call), &edits);
     free(texts.e);
     return edge_guard_check(g, edge_edits_apply(&edits, call->body, call->body_len));
@@ -250,7 +250,7 @@ bool edge_guard_redact(struct edge_guard *g, const struct edge_call *call, struc
     struct edge_edits edits;
     learn_labels(g);
     edge_edits_init(&edits, out);
-    if (edge_guard_check(g, edge_texts_find(&texts, call->root, false) ? 0 : -ENOMEM))
+    if (edge_guard_check(g, edge_texts_of_call(&texts, call) ? 0 : -ENOMEM))
         do_job((struct job){.g = g, .texts = &texts}, start_of(call), &edits);
     free(texts.e);
     return edge_guard_check(g, edge_edits_apply(&edits, call->body, call->body_len));

@@ -4,6 +4,7 @@
  */
 #include "edge/guard/texts.h"
 
+#include "edge/dialect/dialect.h"
 #include "edge/dialect/lift.h"
 #include "edge/dialect/unsigned.h"
 #include "edge/guard/encoded.h"
@@ -60,8 +61,6 @@ struct rule {
 #define ACCESS(text) RULE(text, .when = SERVER, .traits = SKIP)
 #define THINKING(text) RULE(text, .when = EDGE_TEXT_MODELS, .traits = EDGE_TEXT_FIXED)
 #define ATTACHMENT(text) RULE(text, .unless = ATTACHED, .traits = ATTACHED | EDGE_TEXT_ATTACHMENT)
-#define UPLOAD(text)                                                                               \
-    RULE(text, .when = TOP, .unless = ANSWER, .traits = ATTACHED | EDGE_TEXT_ATTACHMENT)
 
 /* clang-format off */
 static const struct rule by_member[] = {
@@ -143,8 +142,6 @@ static const struct rule by_member[] = {
     IS("parametersJsonSchema", DATA | SCHEMA), IS("parameters_json_schema", DATA | SCHEMA),
     IS("responseSchema", DATA | SCHEMA), IS("response_schema", DATA | SCHEMA),
     IS("responseJsonSchema", DATA | SCHEMA), IS("response_json_schema", DATA | SCHEMA),
-    /* An image edit has these inputs. */
-    UPLOAD("images"), UPLOAD("image"), UPLOAD("mask"), UPLOAD("markup"),
     {0}};
 
 /* Inside DATA, no name hides a text. A schema is not valid with a placeholder for its URLs. */
@@ -269,6 +266,7 @@ struct walk {
     uint32_t strings, depth;
     yyjson_val *object; /* whose member is being read */
     bool failed, encoded;
+    bool is_image_edit;
 };
 
 static void add(struct walk *w, const struct edge_text *t, struct proto_str text)
@@ -412,6 +410,17 @@ static void skip(struct walk *w, yyjson_val *value, const struct edge_text *t)
     }
 }
 
+/* Returns the traits of an image edit's own field. An input may be a bare URL, or a list of those. */
+static uint32_t traits_in_image_edit(yyjson_val *name, yyjson_val *value)
+{
+    static const char *const inputs[] = {"images", "image", "mask", "markup", NULL};
+    static const char *const schemes[] = {"data:", "https:", "http:", NULL};
+    if (!edge_json_among(name, inputs))
+        return 0;
+    yyjson_val *first = yyjson_is_arr(value) ? yyjson_arr_get_first(value) : value;
+    return ATTACHED | EDGE_TEXT_ATTACHMENT | (edge_json_begins(first, schemes) ? BLOB : 0u);
+}
+
 static void walk_object(struct walk *w, yyjson_val *object, struct edge_text *t, size_t *parts)
 {
     const bool named = (t->traits & DATA) == 0;
@@ -430,6 +439,8 @@ static void walk_object(struct walk *w, yyjson_val *object, struct edge_text *t,
                      (yyjson_is_obj(value) ? OBJECT : 0u);
         if (named || (t->traits & CONTENT) != 0 || in.member[0] == '$')
             apply_first(named ? by_member : by_keyword, edge_json_str(name), &in);
+        if (w->is_image_edit && t->top == NULL)
+            in.traits |= traits_in_image_edit(name, value);
         if ((in.traits & EDGE_TEXT_FIXED) != 0 && is_unsigned_field(object, name, value, t->traits))
             mark_unsigned(&in);
         w->object = object;
@@ -531,15 +542,26 @@ static void walk(struct walk *w, yyjson_val *value, struct edge_text *t, size_t 
     w->depth--;
 }
 
-bool edge_texts_find(struct edge_texts *out, yyjson_val *root, bool answer)
+static bool find(struct walk w, yyjson_val *root, bool answer)
 {
-    struct walk w = {.out = out, .failed = !yyjson_is_obj(root)};
+    w.failed = !yyjson_is_obj(root);
     struct edge_text all = {.traits = answer ? ANSWER | EDGE_TEXT_MODELS : 0,
                             .place = answer ? PROTO_PLACE_output : PROTO_PLACE_user,
                             .item = -1,
                             .index = {-1, -1}};
     walk(&w, root, &all, NULL);
-    return !w.failed && (!w.encoded || edge_encoded_decode(out));
+    return !w.failed && (!w.encoded || edge_encoded_decode(w.out));
+}
+
+bool edge_texts_find(struct edge_texts *out, yyjson_val *root, bool answer)
+{
+    return find((struct walk){.out = out}, root, answer);
+}
+
+bool edge_texts_of_call(struct edge_texts *out, const struct edge_call *call)
+{
+    const bool is_image_edit = call->dialect->upload == EDGE_UPLOAD_IMAGES;
+    return find((struct walk){.out = out, .is_image_edit = is_image_edit}, call->root, false);
 }
 
 bool edge_text_stays_number(const struct edge_text *t)

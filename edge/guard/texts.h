@@ -62,6 +62,9 @@ bool edge_text_stays_number(const struct edge_text *t);
 
 /* *out is zero before. False: no memory, or the document is nested too deep. */
 bool edge_texts_find(struct edge_texts *out, yyjson_val *root, bool answer);
+struct edge_call;
+/* Does the same for a call's request, whose API may have further attachments. */
+bool edge_texts_of_call(struct edge_texts *out, const struct edge_call *call);
 
 /* Finds strings in the bytes of the document. */
 struct edge_text_cursor {
