@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/form.h"
 
+#include "edge/dialect/image.h"
 #include "edge/dialect/multipart.h"
 #include "proto/base/random.h"
 #include "proto/text/each.h"
-#include "proto/text/str.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -37,20 +37,6 @@ static bool is_file(const struct edge_form *form, struct proto_str name)
     return proto_str_eq(name, proto_str_of("image"));
 }
 
-/* Returns the media type that the first bytes show, or NULL. */
-static const char *type_of_image(struct proto_str bytes)
-{
-    if (proto_str_starts_with(bytes, "\x89PNG"))
-        return "image/png";
-    if (proto_str_starts_with(bytes, "\xff\xd8"))
-        return "image/jpeg";
-    if (proto_str_starts_with(bytes, "GIF8"))
-        return "image/gif";
-    if (bytes.n >= 12 && memcmp(bytes.p + 8, "WEBP", 4) == 0)
-        return "image/webp";
-    return NULL;
-}
-
 /* Providers choose their decoder by it. Browsers often name the wrong one, or none. `known` is the
  * extension that the bytes show, or NULL. */
 static void name_extension(struct edge_form_file *file, const char *known,
@@ -77,7 +63,7 @@ static void find_format(struct edge_form *form, struct edge_form_file *file,
         file->type = form->recording.type;
         extension = form->recording.extension;
     } else {
-        file->type = type_of_image(file->bytes);
+        file->type = edge_image_type(file->bytes);
         if (file->type != NULL)
             extension = file->type + strlen("image/");
     }

@@ -2,6 +2,7 @@
 #include "edge/dialect/image.h"
 
 #include "edge/dialect/data.h"
+#include "proto/text/str.h"
 
 static int64_t parts_of(uint32_t length, uint32_t part)
 {
@@ -94,4 +95,18 @@ bool edge_image_size(struct proto_str base64, uint32_t *w, uint32_t *h)
         size_webp(&data, w, h);
     }
     return !data.failed && *w > 0 && *h > 0;
+}
+
+const char *edge_image_type(struct proto_str bytes)
+{
+    if (proto_str_starts_with(bytes, "\x89PNG"))
+        return "image/png";
+    if (proto_str_starts_with(bytes, "\xff\xd8\xff"))
+        return "image/jpeg";
+    if (proto_str_starts_with(bytes, "GIF87a") || proto_str_starts_with(bytes, "GIF89a"))
+        return "image/gif";
+    if (bytes.n >= EDGE_IMAGE_TYPE_BYTES && proto_str_starts_with(bytes, "RIFF") &&
+        memcmp(bytes.p + 8, "WEBP", 4) == 0)
+        return "image/webp";
+    return NULL;
 }

@@ -20,4 +20,8 @@ int64_t edge_image_tokens(uint32_t w, uint32_t h);
 /* False: the size is not found. The provider then may find one all the same. */
 bool edge_image_size(struct proto_str base64, uint32_t *w, uint32_t *h);
 
+enum { EDGE_IMAGE_TYPE_BYTES = 12 }; /* So many bytes show an image's type. */
+/* Returns the media type that a file's first bytes show, or NULL. */
+const char *edge_image_type(struct proto_str bytes);
+
 #endif

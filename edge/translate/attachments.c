@@ -2,6 +2,7 @@
 #include "edge/translate/attachments.h"
 
 #include "edge/dialect/data.h"
+#include "edge/dialect/image.h"
 #include "edge/dialect/unescape.h"
 #include "edge/guard/encoded.h"
 
@@ -79,17 +80,12 @@ static void add_base64(struct prompt *p, const struct attachment *a, enum block_
 
 /* ---- images and PDFs ---- */
 
-static const char *image_type(struct edge_data *data)
+static const char *image_type(struct edge_data data)
 {
-    if (edge_data_is(data, 0, "\x89PNG"))
-        return "image/png";
-    if (edge_data_is(data, 0, "\xff\xd8\xff"))
-        return "image/jpeg";
-    if (edge_data_is(data, 0, "GIF87a") || edge_data_is(data, 0, "GIF89a"))
-        return "image/gif";
-    if (edge_data_is(data, 0, "RIFF") && edge_data_is(data, 8, "WEBP"))
-        return "image/webp";
-    return NULL;
+    char head[EDGE_IMAGE_TYPE_BYTES];
+    for (size_t i = 0; i < sizeof head; i++)
+        head[i] = (char)edge_data_byte(&data, i);
+    return edge_image_type((struct proto_str){head, sizeof head});
 }
 
 /* Returns whether the first bytes are those of an image or a PDF, and then adds the block. */
@@ -97,7 +93,7 @@ static bool add_by_first_bytes(struct prompt *p, const struct attachment *a,
                                struct proto_str base64)
 {
     struct edge_data data = {.text = base64};
-    const char *image = image_type(&data);
+    const char *image = image_type(data);
     if (image != NULL)
         add_base64(p, a, BLOCK_IMAGE, proto_str_of(image), base64);
     else if (edge_data_is(&data, 0, "%PDF-"))
