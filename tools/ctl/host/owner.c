@@ -96,6 +96,8 @@ int owner_give_file(struct ctl *c, const struct place *p, const char *path)
     static const char of_operator[] =
         "@(operator.token*|edit.token|ctl*.pem|*-ca.key|*-reporting.key*|setup.*|*.env|"
         "price-timer)";
+    /* The price update recognises this machine's edge by its certificate. */
+    static const char of_edge_and_timer[] = "@(" OWNER_PROXY_PASSWORD "|" PLACE_PUBLIC_CERT ")";
     struct stat st;
     const char *name = strrchr(path, '/') + 1;
     const struct child_user user = owner_of(p);
@@ -108,7 +110,7 @@ int owner_give_file(struct ctl *c, const struct place *p, const char *path)
         return CTL_OK;
     if (!user.other)
         return chmod(path, mode) == 0 ? CTL_OK : disk_fail(c, "set the mode of", path);
-    if (p->system && strcmp(name, OWNER_PROXY_PASSWORD) == 0)
+    if (p->system && fnmatch(of_edge_and_timer, name, FNM_EXTMATCH) == 0)
         return give(c, path, 0, user.gid, 0640);
     const bool of_root = p->system && (open || fnmatch(of_operator, name, FNM_EXTMATCH) == 0);
     return give(c, path, of_root ? 0 : user.uid, user.gid, mode);
