@@ -153,3 +153,11 @@ test("below level 18 a child's patterns become names, and a key's pattern works 
     assert.deepEqual((await cut(narrow, '*-mini')).models, ['*-mini']);
     await assertServes(machine, ['gpt-4o-mini']);
 });
+
+test("provider add reads OpenRouter's list only from level 18 on, where its rows take no model from a key", async (t) => {
+    const machine = await setUp(t, 'db718756');
+    await switchTo(machine, NEW);
+    assert.match(String((await add(machine, 'openrouter')).warnings), /prices were not read: they need feature level 18/);
+    await machine.ctl('cluster', 'upgrade');
+    assert.doesNotMatch(String((await add(machine, 'openrouter', 2)).warnings), /feature level/);
+});
