@@ -2,7 +2,9 @@
 // An installation is upgraded and used without `cluster upgrade`. It then goes back to its release, and serves calls.
 // So no command may write by itself what that release cannot read.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import test, { after } from 'node:test';
 import { releasesWithLevel } from '../released/releases.mjs';
@@ -129,6 +131,27 @@ test('provider changes warn of what 0.21.0 wrote at level 15, the manual removes
     await machine.ctl('cluster', 'upgrade', '--level', '16');
     assert.deepEqual([advice(await add(machine, 'anthropic', 2)), advice(await add(machine, 'xai', 3))], [[], []]);
     assert.deepEqual(await settings(), ['cache_marks = add', 'trust_cost = auto']);
+});
+
+test('a price that was set with 0.21.0 stays when other calls begin to pay for the answering model', async (t) => {
+    const server = createServer((request, response) => request.resume().on('end', () => {
+        response.setHeader('content-type', 'application/json');
+        response.end(JSON.stringify({ model: 'gpt-4o', choices: [], usage: { prompt_tokens: 10, completion_tokens: 10 } }));
+    })).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    t.after(() => server.close().closeAllConnections());
+    const machine = new Machine(t, `http://127.0.0.1:${server.address().port}`);
+    await machine.install(oldPrograms('db718756'));
+    await machine.setup(...FREE_PORTS);
+    await machine.run();
+    await machine.ctl('price', 'set', 'gpt-5.6', '--input', '1', '--output', '1');
+    const costOf = async (model) => Number((await machine.call(model)).headers.get('x-holdfast-request-cost')).toFixed(7);
+
+    await switchTo(machine, NEW);
+    assert.deepEqual([await costOf('gpt-5.6'), await costOf('gpt-4o-mini')], ['0.0000200', '0.0000075']);
+    await machine.ctl('cluster', 'upgrade');
+    await machine.ctl('provider', 'list'); // The edge first reads the newest prices.
+    assert.deepEqual([await costOf('gpt-5.6'), await costOf('gpt-4o-mini')], ['0.0000200', '0.0001250']);
 });
 
 test("below level 18 a child's patterns become names, and a key's pattern works from the raise on", async (t) => {
