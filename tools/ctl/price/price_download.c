@@ -51,6 +51,8 @@ static int fetch(struct download *d)
         break;
     case REQUEST_UNTRUSTED:
         after = " (--ca-file names the authority of a server or proxy of your own)";
+        if (d->is_openrouter) /* `setup` and `provider add` have no --ca-file. */
+            after = " ('holdfastctl setup --extra-ca FILE' adds the CA of your proxy)";
         break;
     case REQUEST_BAD_CA_FILE:
         after = " (--ca-file, $SSL_CERT_FILE or the system's bundle has no usable certificate)";
