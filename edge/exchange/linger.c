@@ -7,58 +7,10 @@
 #include "edge/exchange/answer.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/forward.h"
+#include "edge/exchange/parting.h"
 #include "edge/exchange/retry.h"
 #include "edge/exchange/translate.h"
 #include "proto/http/discard.h"
-
-enum {
-    LINGERING_MAX = 1000, /* calls of one worker; any more are closed */
-    SCARCE = 500,         /* from here on a key with many such calls gets no more */
-};
-
-/* One key cannot take all places: it leaves as many free as it has. */
-static bool has_place(const struct edge_exchange *x)
-{
-    unsigned n = x->ctx->n_lingering;
-    const struct edge_exchange *other;
-    if (n < SCARCE)
-        return true;
-    TAILQ_FOREACH(other, &x->ctx->exchanges, entry)
-    {
-        n += exchange_lingers(other) && exchange_caller(other) == exchange_caller(x);
-    }
-    return n < LINGERING_MAX;
-}
-
-/* Completes the client's request now, which also frees its body: that was sent. */
-static void part(struct edge_exchange *x, enum exchange_finish of_stream)
-{
-    x->finish = x->reply.began ? of_stream : FINISH_ERROR;
-    x->hold.pending = x->plan.may_be_billed = true;
-    exchange_answer(x);
-    x->hold.pending = false;
-    x->client_gone = true;
-}
-
-bool exchange_reads_past_cut(struct edge_exchange *x, bool awaits_review)
-{
-    const bool had_client = !exchange_lingers(x);
-    const struct edge_event event = {
-        .kind = EDGE_ON_cut,
-        .parting = {.may_read_on = had_client && fetch_body_sent(x->reply.fetch) && has_place(x),
-                    .awaits_review = awaits_review}};
-    if (exchange_start_action(x, exchange_tell(x, &event)) == EDGE_DO_stop)
-        return false;
-    if (!exchange_lingers(x)) {
-        exchange_forget_error(x);
-    } else if (had_client) {
-        x->ctx->n_lingering++;
-        if (!exchange_guard_refuses(x))
-            edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_CUT);
-        part(x, x->error.status == 503 ? FINISH_BROKEN : FINISH_CUT);
-    }
-    return true;
-}
 
 /* Reports an event of the running call, and does what follows. */
 static enum exchange_state report_and_act(struct edge_exchange *x, const struct edge_event *event)
@@ -76,13 +28,13 @@ static enum exchange_state report_and_act(struct edge_exchange *x, const struct 
     if (action == EDGE_DO_read_on && event->kind == EDGE_ON_left)
         exchange_blame_client(x);
     if (action == EDGE_DO_read_on && fetch_body_sent(x->reply.fetch))
-        part(x, FINISH_BROKEN);
+        exchange_part(x, FINISH_BROKEN);
     return x->state;
 }
 
 enum exchange_state exchange_left(struct edge_exchange *x)
 {
-    const bool may_read_on = fetch_was_sent(x->reply.fetch) && has_place(x);
+    const bool may_read_on = fetch_was_sent(x->reply.fetch) && exchange_has_place(x);
     const struct edge_event event = {.kind = EDGE_ON_left, .parting.may_read_on = may_read_on};
     return report_and_act(x, &event);
 }
@@ -101,7 +53,7 @@ static enum exchange_state dismiss(struct edge_exchange *x, enum edge_event_kind
 {
     const struct edge_event event = {
         .kind = kind,
-        .parting = {.may_read_on = fetch_body_sent(x->reply.fetch) && has_place(x),
+        .parting = {.may_read_on = fetch_body_sent(x->reply.fetch) && exchange_has_place(x),
                     .is_revoked = x->permit.barred == PROTO_KEY_REVOKED}};
     return report_and_act(x, &event);
 }

@@ -8,10 +8,6 @@
 
 /* The client has left: the call goes on without it, or is stopped. */
 enum exchange_state exchange_left(struct edge_exchange *x);
-/* The client's stream is to end with x->error. Returns false, and does nothing, if the caller must stop
- * the call for that. Otherwise the answer is read to its end, and the client's stream ends now. With
- * `awaits_review` the client stays instead, because it would lose all text that is held back. */
-bool exchange_reads_past_cut(struct edge_exchange *x, bool awaits_review);
 /* The edge ends: sets the error that tells the client so. No further target is tried. */
 void exchange_blame_shutdown(struct edge_exchange *x);
 /* The same for a call at its provider, which is stopped. */
