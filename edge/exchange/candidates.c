@@ -8,8 +8,11 @@
 #include "edge/dialect/identity.h"
 #include "edge/exchange/failover/provider_budget.h"
 #include "edge/exchange/reserve/others.h"
+#include "edge/mirror/list_price.h"
 #include "edge/money/others.h"
 #include "edge/money/price.h"
+#include "proto/openrouter_row.h"
+#include "proto/text/str.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -245,14 +248,32 @@ enum exchange_state exchange_estimate(struct edge_exchange *x)
     return check_others(x);
 }
 
+/* Returns the further name by which budgets count the call, which is usually the client's. A model at
+ * OpenRouter borrows its vendor's row until it has one of its own, and must then stay in the budgets
+ * for the vendor's name. The ledger must be able to tell the client's name from `known_as`. */
+static const char *further_name(const struct edge_try *t, const struct edge_route *route,
+                                const char *model, const struct edge_bound *bound)
+{
+    if (!route->provider->caps_hosts || route->price_model[0] != '\0' ||
+        t->level < PROTO_LEVEL_KEY_PATTERNS)
+        return model;
+    const struct proto_str listed = proto_openrouter_model(proto_str_of(bound->price_model));
+    const bool is_derived =
+        strcmp(bound->known_as, bound->price_model) == 0 && proto_str_is(listed, model);
+    if (!is_derived && strcmp(bound->known_as, model) != 0)
+        return model;
+    const struct edge_price *vendor = edge_vendor_row(t->prices, listed.p);
+    return vendor != NULL ? vendor->model : model;
+}
+
 static void add_model(const struct edge_try *t, const struct edge_route *route,
                       const struct edge_call *call, const struct edge_bound *bound,
                       struct edge_reserve_terms *terms)
 {
     if (edge_others_are_listed(t) && edge_call_upstream(call, route) != call->dialect)
         terms->alone |= (uint8_t)(1u << terms->n_models); /* A translation leaves them out. */
-    terms->models[terms->n_models++] =
-        (struct edge_reserve_model){call->model, bound, route->provider};
+    const char *name = further_name(t, route, call->model, bound);
+    terms->models[terms->n_models++] = (struct edge_reserve_model){name, bound, route->provider};
     terms->run_ms = MAX(terms->run_ms, route->provider->server.request_timeout_ms);
     terms->provisional |= edge_others_have_new(t, &call->parts);
 }

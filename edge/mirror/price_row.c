@@ -41,7 +41,7 @@ static const struct edge_price *find_by_kind(const struct edge_prices *p,
 }
 
 /* OpenRouter names a model VENDOR/MODEL, and writes Claude's versions with a dot. */
-static const struct edge_price *find_at_vendor(const struct edge_prices *p, const char *model)
+const struct edge_price *edge_vendor_row(const struct edge_prices *p, const char *model)
 {
     static const struct vendor {
         const char *name, *prefix;
@@ -110,7 +110,7 @@ const struct edge_price *edge_prices_row(const struct edge_prices *p,
     if (!route->provider->caps_hosts || !prices_go_by_model(p, route))
         return price;
     if (price == NULL)
-        return find_at_vendor(p, edge_route_model(route, model));
+        return edge_vendor_row(p, edge_route_model(route, model));
     return at_least_listed(p, route, price);
 }
 

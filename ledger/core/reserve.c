@@ -58,14 +58,25 @@ static struct proto_str without_option(struct proto_str name)
     return n > 1 ? core_str(name.p, n - 1) : name;
 }
 
+/* Returns the name by which clients call a row of OpenRouter, or an empty text. */
+static inline struct proto_str called_as(const struct core_machine *m, struct proto_str row)
+{
+    if (m->group.level < PROTO_LEVEL_KEY_PATTERNS)
+        return core_str("", 0);
+    return proto_openrouter_model(row);
+}
+
 /* The candidate as keys and budgets know it: without the option that chooses its price. */
-static struct proto_candidate plain(const struct proto_reserve *c, uint32_t i)
+static inline struct proto_candidate plain(const struct core_machine *m,
+                                           const struct proto_reserve *c, uint32_t i)
 {
     struct proto_candidate v = c->candidates.e[i];
     if (c->flags & PROTO_RESERVE_OPTION) {
         v.model = without_option(v.model);
         v.price = without_option(v.price);
     }
+    if (v.price.n == 0)
+        v.price = called_as(m, v.model);
     return v;
 }
 
@@ -138,22 +149,12 @@ static bool answer_again(struct core_machine *m, struct core_command *x)
 }
 
 /* ---- the checks, in their order ---- */
-/* Returns the candidate with the two names that a list may have for it. */
-static struct proto_candidate as_listed(const struct core_machine *m, const struct proto_reserve *c,
-                                        uint32_t i)
-{
-    struct proto_candidate v = plain(c, i);
-    if (v.price.n == 0 && m->group.level >= PROTO_LEVEL_KEY_PATTERNS)
-        v.price = proto_openrouter_model(v.model);
-    return v;
-}
-
 /* p, bytes: the list of a key or child key, which is not empty. */
 static bool model_allowed(const struct core_machine *m, const uint8_t *p, size_t bytes,
                           const struct proto_reserve *c, uint32_t i)
 {
     const uint8_t *end = p + bytes;
-    const struct proto_candidate v = as_listed(m, c, i);
+    const struct proto_candidate v = plain(m, c, i);
     if (v.model.n == 0)
         return !is_direct(c);
     for (; p < end && end - p > p[0]; p += 1 + p[0]) {
@@ -182,7 +183,7 @@ static unsigned refusing_list(struct core_machine *m, const struct core_command 
     }
     if (!core_lists_any(x->org))
         return 0;
-    const struct proto_candidate v = as_listed(m, c, i);
+    const struct proto_candidate v = plain(m, c, i);
     return v.model.n > 0 || is_direct(c) ? core_lists_refuse(m, x, key, &v) : 0;
 }
 
@@ -280,7 +281,7 @@ static enum proto_code check_candidates(struct core_machine *m, struct core_comm
 static inline void match_candidate(struct core_machine *m, const struct proto_reserve *c,
                                    struct admission *a, uint32_t i)
 {
-    const struct proto_candidate model = plain(c, i);
+    const struct proto_candidate model = plain(m, c, i);
     core_budget_match_model(m, &a->subject, &model, &a->budgets);
     if (c->others.n > 0)
         core_others_match(m, &a->subject, c, i, &a->budgets);
@@ -289,7 +290,7 @@ static inline void match_candidate(struct core_machine *m, const struct proto_re
 static bool match_target_limits(struct core_machine *m, const struct proto_reserve *c,
                                 struct admission *a, uint32_t i)
 {
-    const struct proto_candidate model = plain(c, i);
+    const struct proto_candidate model = plain(m, c, i);
     const struct proto_uuid *replaced = a->replaced ? &c->replaces : NULL;
     return core_rate_match_target(m, &a->subject, &model, replaced, &a->rates);
 }
@@ -321,14 +322,17 @@ static enum proto_code try(struct core_machine *m, struct core_command *x, struc
     return core_credit_check(m, x, a->amount[i], core_path_inside(&a->path));
 }
 
-static bool names(const struct core_budget *b, struct proto_candidate c)
+static bool names(const struct core_machine *m, const struct core_budget *b,
+                  struct proto_candidate c)
 {
     const struct proto_str model = core_str(b->downgrade, b->downgrade_n);
-    return proto_str_eq(model, c.model) || proto_str_eq(model, c.alias);
+    return proto_str_eq(model, c.model) || proto_str_eq(model, c.alias) ||
+           (model.n > 0 && proto_str_eq(model, called_as(m, c.model)));
 }
 
 /* Marks the cheaper candidates that may run instead. *a has the budgets of the model asked for. */
-static uint32_t find_cheaper(const struct proto_reserve *c, const struct admission *a, bool refused)
+static uint32_t find_cheaper(const struct core_machine *m, const struct proto_reserve *c,
+                             const struct admission *a, bool refused)
 {
     uint32_t marks = 0;
     for (uint32_t k = 0; k < a->budgets.n; k++) {
@@ -336,7 +340,7 @@ static uint32_t find_cheaper(const struct proto_reserve *c, const struct admissi
         if (!downgrades(match) || !(refused || core_budget_above_soft(match, a->amount[0])))
             continue;
         for (uint32_t i = 1; i < c->candidates.n; i++)
-            if (a->usable[i] && names(match->budget, plain(c, i)))
+            if (a->usable[i] && names(m, match->budget, plain(m, c, i)))
                 marks |= 1u << i;
     }
     return marks;
@@ -348,7 +352,7 @@ static enum proto_code choose(struct core_machine *m, struct core_command *x, st
     enum proto_code code = try(m, x, a, 0);
     if (c->candidates.n == 1 || code == PROTO_QUOTA_EXCEEDED)
         return code;
-    const uint32_t cheaper = find_cheaper(c, a, code != PROTO_OK);
+    const uint32_t cheaper = find_cheaper(m, c, a, code != PROTO_OK);
     if (cheaper == 0)
         return code;
     const struct proto_result refusal = *x->r;

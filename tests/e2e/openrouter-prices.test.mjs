@@ -178,6 +178,25 @@ test('provider add loads the list for a provider of any name, unless it adds not
     assert.match(await outcomeOf('acme/plain'), /budget/);
 });
 
+test("a model's budget counts a call by each of its names also when it has a row of OpenRouter", async () => {
+    const [called, cheaper] = ['anthropic/claude-sonnet-4.5', 'anthropic/claude-haiku-4.5'];
+    await startAgain();
+    site.list = { data: [listed(called, 4, 16), listed(cheaper, 2, 6)] };
+    await m.ctl('provider', 'add', 'openrouter', ...access());
+    async function underFullBudget(subject, model, ...mode) {
+        const org = ['--org', m.stands.org];
+        const { budget } = await m.ctl('budget', 'put', ...org, '--scope', 'model', '--subject', subject, '--limit', '0.000000001', ...mode);
+        const outcome = await outcomeOf(model);
+        await m.ctl('budget', 'delete', ...org, '--budget', String(budget));
+        return outcome;
+    }
+    for (const name of [called, `openrouter/${called}`, 'claude-sonnet-4-5']) {
+        assert.equal(await underFullBudget(name, called), 'request_exceeds_budget', name);
+    }
+    assert.equal((await underFullBudget('claude-sonnet-4-5', cheaper)).prompt, 2);
+    assert.equal((await underFullBudget(called, called, '--mode', 'auto_downgrade', '--downgrade-to', cheaper)).prompt, 2);
+});
+
 const skip = shared.skipWithout(REAL_LIST) || shared.skipWithout(REAL_MAP);
 test('each text model of the real list that has a bound is served, with caps that reach its price', { skip }, async (t) => {
     await startAgain();
