@@ -100,6 +100,8 @@ static void put_usage(const struct args *a)
         for (const struct args_option *o = c->options; o && o->name; o++)
             if (o->required) {
                 head_of(o, text);
+                if (indent + strlen(text) > COLUMNS) /* The option's own row lists its choices. */
+                    (void)snprintf(text, sizeof text, "--%s CHOICE", o->name);
                 at = put_words(text, indent, at);
             }
         if (c->operand)
