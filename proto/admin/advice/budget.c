@@ -71,8 +71,7 @@ bool advice_patterns(struct admin_advice *a)
         return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_prices}, match_price);
     }
     for (uint32_t i = 0; a->code == PROTO_OK && i < models.n; i++)
-        if ((a->unmatched >> i & 1) &&
-            !proto_str_starts_with(models.e[i].model, PROTO_TOOL_PREFIX))
+        if ((a->unmatched >> i & 1) && !proto_str_starts_with(models.e[i].model, PROTO_TOOL_PREFIX))
             advice_say(a, a->out,
                        "no model of the price catalogue matches '%.*s': it counts only calls whose "
                        "client or route names the model so",

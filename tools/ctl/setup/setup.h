@@ -35,14 +35,14 @@ struct setup {
     int lock;
     bool systemd; /* If true, systemd runs the node and the edge. */
     struct keeper keeper;
-    struct providers providers; /* The providers that this run writes. */
-    bool added[PROVIDERS];      /* A second setup has added these. */
-    const char *price_note;     /* What became of the provider's own prices, or NULL. */
-    bool has_own_prices;        /* Those prices were loaded. */
-    size_t n_nodes;             /* The size of the cluster, if this run has joined one. */
-    bool left_others;           /* A restore has taken the other nodes out of cluster.conf. */
-    bool moved_to_loopback;     /* A restore has found addresses of another machine. */
-    bool took_ca_keys;          /* A second join has brought them. */
+    struct providers providers;    /* The providers that this run writes. */
+    bool added[PROVIDERS];         /* A second setup has added these. */
+    const char *price_note;        /* What became of the provider's own prices, or NULL. */
+    bool has_own_prices;           /* Those prices were loaded. */
+    size_t n_nodes;                /* The size of the cluster, if this run has joined one. */
+    bool left_others;              /* A restore has taken the other nodes out of cluster.conf. */
+    bool moved_to_loopback;        /* A restore has found addresses of another machine. */
+    bool took_ca_keys;             /* A second join has brought them. */
     struct base_outbound outbound; /* What this run writes into [outbound]. */
     const char *extra_cas;         /* The text of outbound.extra_ca, or NULL. */
     /* The fields from here to `forwarded` are set only for a new installation. */
