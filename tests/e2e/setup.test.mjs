@@ -44,9 +44,9 @@ function checkout(t) {
     const place = temporary(t);
     mkdirSync(join(place, 'tools'));
     copyFileSync(setup, join(place, 'tools/setup'));
-    program(join(place, 'bin/promtool'), '');
-    program(join(place, 'bin/nginx'), '');
-    program(join(place, 'bin/postgres'), '');
+    for (const name of ['promtool', 'nginx', 'haproxy', 'postgres', 'squid', 'squid-gnutls', 'sshd', 'sudo']) {
+        program(join(place, 'bin', name), '');
+    }
     program(join(place, 'bin/micromamba'), 'exit 1'); // conda-forge does not answer
     return place;
 }
