@@ -58,8 +58,9 @@ static bool has_document_url(yyjson_val *blocks, bool in_result)
 static bool needs_response_for_url(const struct edge_request *r)
 {
     const struct edge_provider *provider = r->route->provider;
+    const struct edge_dialect *upstream = edge_dialect_upstream(r->call.dialect, r->route);
     if (r->call.dialect->schema != EDGE_SCHEMA_MESSAGES || provider->kind->file_urls ||
-        edge_dialect_upstream(r->call.dialect, r->route) != &edge_dialect_chat ||
+        upstream == NULL || upstream->schema != EDGE_SCHEMA_CHAT ||
         !edge_provider_speaks(provider, edge_dialect_responses.upstream_path))
         return false;
     yyjson_arr_iter each = yyjson_arr_iter_with(yyjson_obj_get(r->call.root, "messages"));
