@@ -159,15 +159,15 @@ test('F101_one_command_grows_adds_renews_and_replaces', { skip }, async (t) => {
 
 test('F101_the_price_timer_finds_OpenRouter_after_expose_with_a_certificate', { skip }, async (t) => {
     const [machine] = await bootMachines(t, 1), { cert, key } = await makeAuthority(t, { names: 'DNS:llm.example.test' });
-    machine.put(cert, '/root/fullchain.pem');
-    machine.put(key, '/root/privkey.pem');
+    machine.put(cert, '/etc/ssl/fullchain.pem');
+    machine.put(key, '/etc/ssl/privkey.pem');
     const map = { fresh: { mode: 'chat', input_cost_per_token: 1e-6, output_cost_per_token: 2e-6 } };
     const list = { data: [{ id: 'acme/plain', context_length: 8000, pricing: { prompt: '0.000001', completion: '0.000002' } }] };
     await machine.sh(`mkdir -p /srv/prices/v1 && cd /srv/prices && echo '${JSON.stringify(map)}' >map && echo '${JSON.stringify(list)}' >v1/models
         python3 -m http.server -b 127.0.0.1 8500 >/dev/null 2>&1 &`);
     await until('the prices to be served', () => machine.sh('curl -f http://127.0.0.1:8500/map'));
     const log = await machine.sh(`OPENROUTER_API_KEY=sk-or-test holdfastctl setup --provider openrouter --base-url http://127.0.0.1:8500/v1 >&2
-        holdfastctl expose --host llm.example.test --cert ~/fullchain.pem --key ~/privkey.pem >&2
+        holdfastctl expose --host llm.example.test --cert /etc/ssl/fullchain.pem --key /etc/ssl/privkey.pem >&2
         echo HOLDFAST_PRICES_URL=http://127.0.0.1:8500/map >/etc/holdfast/prices.env
         systemctl start holdfast-prices && cat /var/log/holdfast-prices`);
     assert.match(log, /^openrouter_from/m);
