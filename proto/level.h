@@ -76,6 +76,10 @@ enum {
     PROTO_LEVEL_CHECKSUMS = 18,     /* each stored record of the state has a checksum */
     PROTO_LEVEL_KEY_PATTERNS = 18,  /* the model lists of keys and child keys take patterns */
     PROTO_LEVEL_RATE_MODELS = 18,   /* a rate limit can bind certain models, or a provider */
+    PROTO_LEVEL_SIGN_IN_MOVES = 18, /* a sign-in's key follows its member to another team */
+    PROTO_LEVEL_REFUSAL_MAIL = 18,  /* a refusal is mailed to whoever can raise the budget */
+    PROTO_LEVEL_LEAD_BLOCKS = 18,   /* a lead can block the keys of their team */
+    PROTO_LEVEL_INVITE_FLAGS = 18,  /* an invitation can name a lead or finance */
     PROTO_LEVEL_LATEST = 18,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
