@@ -106,6 +106,14 @@ bool guard_probe_trail(struct raft_message *heartbeat, uint64_t first, uint64_t 
     return true;
 }
 
+bool guard_probe_before_trail(struct raft_message *heartbeat, uint64_t first, uint64_t term_before)
+{
+    if (!guard_probe_trail(heartbeat, first - 1, term_before))
+        return false;
+    heartbeat->append_entries.n_entries = 1;
+    return true;
+}
+
 bool guard_old_rejection(struct raft_message *message, uint64_t match)
 {
     struct raft_append_entries_result *r = &message->append_entries_result;

@@ -93,6 +93,10 @@ void guard_heartbeat_for_install(struct raft_message *message, uint64_t commit);
  * has to be seeded. `heartbeat` becomes that message. Returns false, and leaves it alone, if the
  * trail does not begin before its entry (then it asks the same already), or the term is unknown. */
 bool guard_probe_trail(struct raft_message *heartbeat, uint64_t first, uint64_t term);
+/* The follower's log may also end just before the trail. That is usual if the leader was seeded in
+ * an idle cluster. So the probe carries the trail's first entry, if the leader knows the term of the
+ * entry before it. Returns false in the same cases, for that earlier entry. */
+bool guard_probe_before_trail(struct raft_message *heartbeat, uint64_t first, uint64_t term_before);
 
 /* 7c. Leader: a follower rejects an entry that it has acknowledged in this term. It answers an old
  * request, sent before it restarted. If the engine is just trying this entry, it steps back below

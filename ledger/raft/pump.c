@@ -216,8 +216,10 @@ static int mark(struct pump *p, uint64_t at)
         return rv;
     p->marker = at;
     rv = pump_step(p, &event, NULL);
-    if (p->raft.trail.offset + 1 > p->first)
+    if (p->raft.trail.offset + 1 > p->first) {
         p->first = p->raft.trail.offset + 1;
+        p->term_before_first = term_runs_of(&p->runs, p->first - 1);
+    }
     return rv;
 }
 

@@ -127,6 +127,13 @@ static int send_append(struct pump *p, const struct raft_message *message)
     return 0;
 }
 
+/* Guard 7b. */
+static bool make_probe(const struct pump *p, struct raft_message *heartbeat)
+{
+    return guard_probe_before_trail(heartbeat, p->first, p->term_before_first) ||
+           guard_probe_trail(heartbeat, p->first, term_runs_of(&p->runs, p->first));
+}
+
 /* The follower is behind the trail (guard 7). After each rejection the engine tries again at once;
  * what is sent instead keeps to the heartbeats' pace. */
 static int cannot_serve(struct pump *p, struct raft_message *m)
@@ -140,8 +147,7 @@ static int cannot_serve(struct pump *p, struct raft_message *m)
     guard_heartbeat_for_install(m, p->commit);
     struct raft_message probe = *m;
     int rv = 0;
-    if (!(p->config.disable_guards & PUMP_GUARD_TRAIL) &&
-        guard_probe_trail(&probe, p->first, term_runs_of(&p->runs, p->first)))
+    if (!(p->config.disable_guards & PUMP_GUARD_TRAIL) && make_probe(p, &probe))
         rv = send_append(p, &probe);
     peer->probed = probe.append_entries.prev_log_index;
     peer->probed_term = probe.append_entries.term;

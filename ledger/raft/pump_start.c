@@ -115,6 +115,7 @@ static int remember(struct pump *p, const struct log_recovered *r)
     if (term_runs_copy(&r->runs, &p->runs) != 0)
         return pump_fail(p, "no memory for the log's terms");
     log_range(r, &p->first, &last);
+    p->term_before_first = p->first == r->applied_index + 1 ? r->applied_term : 0;
     p->runs.last = last;
     p->incarnation = r->incarnation;
     p->witness = r->witness;

@@ -69,6 +69,7 @@ struct pump {
     struct appends appends;
     uint64_t first; /* the engine's trail begins here; all entries before it are applied */
     uint64_t keep;  /* where the trail may begin from the next marker on; 0: anywhere */
+    uint64_t term_before_first; /* 0: unknown */
     uint64_t commit, applied, applied_term, marker;
     struct log_conf applied_conf;
     uint64_t last_change; /* index of the newest configuration in the log */

@@ -247,3 +247,26 @@ test('F94_the_history_outlives_all_machines_if_the_operator_copies_what_status_n
     const { status, stderr } = await three.replay(1, '--archive', folder(1));
     assert.equal(status, 0, stderr);
 });
+
+test('F43_a_newly_seeded_leader_serves_a_follower_that_has_missed_its_first_entry', async (t) => {
+    const three = Cluster.make(t, { nodes: 3, edges: 0 });
+    await three.init();
+    numbers.forEach((n) => appendFileSync(join(three.dir, `node-${n}.conf`), '\n[limits]\ncheckpoint_ms = 200\n'));
+    await three.startAll();
+    const saved = (...some) => until('checkpoints of the whole log', async () => {
+        const { nodes } = await three.ctl('status');
+        const last = Math.max(...some.map((n) => nodes[n - 1].last_index));
+        return some.every((n) => nodes[n - 1].checkpoint_index === last);
+    });
+    await three.lead(3);
+    await three.endNode(2);
+    rmSync(three.dataDir(2), { recursive: true });
+    await saved(1, 3);
+    assert.equal((await ledger('seed', three, 2)).status, 0);
+    await three.startNode(2);
+    await three.endNode(1);
+    await three.lead(2);
+    await saved(2, 3);
+    await three.startNode(1);
+    await saved(1, 2, 3);
+});

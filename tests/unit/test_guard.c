@@ -179,9 +179,9 @@ static void tick(struct host *h)
 }
 
 /* Node 3 holds more entries than its leader knows, but lacks the last ones. The leader's log is
- * trimmed to an entry between. Returns the last entry that node 3 applies in the end. (Found by
- * holdfast-sim, seed 2048812 of its version.) */
-static uint64_t applied_after_trimming(unsigned disable, uint64_t *last)
+ * trimmed, so that both logs have `common` entries. Returns the last entry that node 3 applies in the
+ * end. (Found by holdfast-sim, seed 2048812 of its version.) */
+static uint64_t applied_after_trimming(unsigned disable, unsigned common, uint64_t *last)
 {
     hosts_start(3, disable);
     host_elect(1, 3);
@@ -197,7 +197,7 @@ static uint64_t applied_after_trimming(unsigned disable, uint64_t *last)
     for (int i = 0; i < 20; i++)
         host_submit(&hosts[1], "abc", 3);
     hosts_settle(3);
-    uint64_t first = pump_last_stored(hosts[3].pump) - 3;
+    uint64_t first = pump_last_stored(hosts[3].pump) + 1 - common;
     assert_true(hosts[1].applied > 40 && first > 15 && hosts[3].applied < 5);
     assert_int_equal(pump_marker(p, hosts_now, first), 0);
     pump_keep(p, first);
@@ -219,8 +219,16 @@ static void F43_guard_7b_whose_log_reaches_into_the_trail_needs_no_copy(void **s
 {
     (void)state;
     uint64_t last;
-    assert_true(applied_after_trimming(PUMP_GUARD_TRAIL, &last) < 5);
-    assert_int_equal(applied_after_trimming(0, &last), last);
+    assert_true(applied_after_trimming(PUMP_GUARD_TRAIL, 4, &last) < 5);
+    assert_int_equal(applied_after_trimming(0, 4, &last), last);
+}
+
+static void F43_guard_7b_serves_a_follower_whose_log_ends_just_before_the_trail(void **state)
+{
+    (void)state;
+    uint64_t last;
+    const uint64_t applied = applied_after_trimming(0, 0, &last);
+    assert_int_equal(applied, last);
 }
 
 /* Node 3 is given a vote by an entry that it does not receive. */
@@ -331,6 +339,7 @@ int main(void)
         cmocka_unit_test(F43_guard_8_entries_before_the_trail_are_left_out),
         cmocka_unit_test(F43_guard_7b_the_trail_is_probed_at_its_first_entry),
         cmocka_unit_test(F43_guard_7b_whose_log_reaches_into_the_trail_needs_no_copy),
+        cmocka_unit_test(F43_guard_7b_serves_a_follower_whose_log_ends_just_before_the_trail),
         cmocka_unit_test(F43_guard_9_who_does_not_know_of_its_vote_grants_it),
         cmocka_unit_test(F43_guard_9_who_led_before_gets_the_vote_too),
         cmocka_unit_test(F43_guard_9_who_does_not_know_that_it_was_added_grants_its_vote),
