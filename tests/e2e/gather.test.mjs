@@ -10,6 +10,7 @@ import { makeAuthority } from './lib/authority.mjs';
 import { constant } from './lib/constants.mjs';
 import { metricsOf, PRICE, startScripted } from './lib/scripted.mjs';
 import { chat, post, Tenant } from './lib/tenant.mjs';
+import { startRecordProvider } from './lib/tls-records.mjs';
 import { until, within } from './lib/wait.mjs';
 
 const [BUSY, QUIET] = ['BUSY_STREAMS', 'QUIET_STREAMS'].map((name) => Number(constant('edge/exchange/reply/gather.c', name)));
@@ -61,28 +62,33 @@ class Flow {
     }
 }
 
-/** Every other stream of open() uses HTTP/2. */
+/** Every other stream of open() uses HTTP/2, unless a model is given. The model `records` has a RecordResponse. */
 async function start(t) {
     const { ca, cert, key } = await makeAuthority(t);
     const arrivals = [];
-    const provider = createSecureServer({ cert: readFileSync(cert), key: readFileSync(key), allowHTTP1: true, noDelay: true },
-        async (request, response) => arrivals[(await json(request)).messages[0].content](new Flow(response)));
+    const serve = async (request, response) => arrivals[(await json(request)).messages[0].content](new Flow(response));
+    const provider = createSecureServer({ cert: readFileSync(cert), key: readFileSync(key), allowHTTP1: true, noDelay: true }, serve);
     const connections = [];
     provider.on('connection', (socket) => connections.push(socket));
     await once(provider.listen(0, '127.0.0.1'), 'listening');
     t.after(() => provider.close());
-    const section = (name) => `[provider ${name}]\nbase_url = https://127.0.0.1:${provider.address().port}/v1\nca = ${ca}\n`
+    const section = (name, port = provider.address().port) => `[provider ${name}]\nbase_url = https://127.0.0.1:${port}/v1\nca = ${ca}\n`
         + `http2 = ${name === 'h2'}\nkeep_alive_ms = 60000\n[route ${name}]\nprovider = ${name}\nprice_model = big\n`;
-    const cluster = await startScripted(t, () => ({}), ['drain_timeout_ms = 100'], [], '', section('h1') + section('h2'));
-    async function open(apiKey) {
+    const sections = section('h1') + section('h2') + section('records', await startRecordProvider(t, { cert, key }, serve));
+    const cluster = await startScripted(t, () => ({}), ['drain_timeout_ms = 100'], [], '', sections);
+    async function open(apiKey, model) {
         const { promise, resolve } = Promise.withResolvers();
         const n = arrivals.push(resolve) - 1;
         const client = new AbortController();
-        const answer = post(cluster.edgeUrl(1), apiKey, chat(`h${1 + n % 2}`, { text: String(n), stream: true, max_tokens: 30_000 }),
+        const answer = post(cluster.edgeUrl(1), apiKey, chat(model ?? `h${1 + n % 2}`, { text: String(n), stream: true, max_tokens: 30_000 }),
             { signal: client.signal }).then(({ body }) => String(body), String);
         return { flow: await promise, answer, client };
     }
-    return { cluster, connections, open: (n, { api_key: apiKey }) => Promise.all(Array.from({ length: n }, () => open(apiKey))) };
+    const gathering = (n, why) => until(`${n} streams to gather: ${why}`, async () => {
+        assert.equal(Number(/^holdfast_edge_streams_gathering (\d+)$/m.exec(await metricsOf(cluster, 1))[1]), n);
+        return true;
+    });
+    return { cluster, connections, gathering, open: (n, { api_key: apiKey }, model) => Promise.all(Array.from({ length: n }, () => open(apiKey, model))) };
 }
 
 async function arrived({ flow, answer }) {
@@ -95,13 +101,9 @@ const finish = (streams) => Promise.all(streams.map(async (stream) => {
 }));
 
 test('a_busy_worker_gathers_events_and_loses_neither_text_nor_money', async (t) => {
-    const { cluster, connections, open } = await start(t);
+    const { cluster, connections, gathering, open } = await start(t);
     const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
     const [key, revoked] = [await tenant.key('kept'), await tenant.key('revoked')];
-    const gathering = (n, why) => until(`${n} streams to gather: ${why}`, async () => {
-        assert.equal(Number(/^holdfast_edge_streams_gathering (\d+)$/m.exec(await metricsOf(cluster, 1))[1]), n);
-        return true;
-    });
 
     const streams = await open(BUSY, key);
     await gathering(BUSY, 'the worker is busy');
@@ -149,4 +151,53 @@ test('a_busy_worker_gathers_events_and_loses_neither_text_nor_money', async (t) 
         assert.match((await within('the end of a stream', answer)).slice(-1000), /shutting_down/);
     }
     await tenant.quiet();
+});
+
+test('F103_the_edge_survives_torn_TLS_records_and_a_KeyUpdate_from_a_provider', async (t) => {
+    const { cluster, gathering, open } = await start(t);
+    const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
+    const key = await tenant.key('any');
+    const edge = cluster.edges.get(1);
+    const text = event({ choices: [{ delta: { content: 'torn' } }] });
+
+    for (const busy of [false, true]) {
+        const before = (await tenant.quiet()).available_nanos;
+        const others = await open(busy ? BUSY : 0, key);
+        const [updated, left, torn, broken] = await open(4, key, 'records');
+        await gathering(busy ? BUSY + 4 : 0, 'only a busy worker reads ahead');
+
+        // The usage report lies behind a KeyUpdate, and one read takes both.
+        edge.signal('SIGSTOP');
+        for (const { flow } of [updated, left]) {
+            await flow.write(text);
+            flow.response.updateKeys();
+            await flow.end();
+        }
+        if (busy) { // What has gathered is read once more before the charge.
+            left.client.abort();
+        }
+        edge.signal('SIGCONT');
+        await arrived(updated);
+
+        // The record comes in pieces, which end in its header, its text and its tag.
+        torn.flow.pause();
+        torn.flow.sent += text;
+        const record = torn.flow.response.record(text);
+        for (const [from, to] of [[0, 3], [3, 30], [30, -1], [-1]]) {
+            await torn.flow.response.deliver(record.subarray(from, to));
+        }
+        await finish([torn]);
+
+        // The connection ends within the record of the usage report.
+        broken.flow.pause();
+        broken.flow.response.tcp.end(broken.flow.response.record(END).subarray(0, -1));
+        await arrived(broken);
+        const ending = (await broken.answer).slice(broken.flow.sent.length);
+        assert.match(ending, /"error"/);
+        assert.doesNotMatch(ending, /"usage"/);
+
+        await finish(others);
+        const ofBroken = before - (await tenant.quiet()).available_nanos - (others.length + 3) * COST;
+        assert.ok(ofBroken > 0 && ofBroken !== COST, `three calls pay their reports, and the broken one an estimate: ${ofBroken}`);
+    }
 });

@@ -186,6 +186,33 @@ test('F32_tls_records_that_come_together', () => withTls('ec', async (port, ca) 
   assert.equal((await tlsStats(port, ca)).requests, 3);
 }));
 
+test('F103_tls_a_torn_record_counts_only_once_it_is_whole', () => withTls('ec', async (port, ca) => {
+  const sealRequest = async () => {
+    const tcp = net.connect({ port, host: '127.0.0.1', noDelay: true });
+    let send = (bytes) => tcp.write(bytes);
+    const wire = new Duplex({ read() {}, write: (bytes, _, done) => { send(bytes); done(); } });
+    tcp.on('data', (bytes) => wire.push(bytes)).on('close', () => wire.push(null)).on('error', () => {});
+    const socket = tls.connect({ socket: wire, ca, servername: 'localhost' }).on('error', () => {});
+    await once(socket, 'secureConnect');
+    const record = await new Promise((resolve) => {
+      send = resolve;
+      socket.write('GET /a HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
+    });
+    return { tcp, record, answer: text(socket) };
+  };
+  let requests = 0;
+  for (const at of [3, 5, 30, -1]) { // in the header, behind it, in the text, in the tag
+    const [completed, abandoned] = [await sealRequest(), await sealRequest()];
+    completed.tcp.write(completed.record.subarray(0, at));
+    abandoned.tcp.end(abandoned.record.subarray(0, at));
+    assert.equal(await abandoned.answer, '');
+    assert.equal((await tlsStats(port, ca)).requests, ++requests);
+    completed.tcp.write(completed.record.subarray(at));
+    assert.match(await completed.answer, /path=\/a/);
+    requests++;
+  }
+}));
+
 test('F32_tls_bad_files_are_named', () => {
   const say = (chain, key) => {
     const r = spawnSync(path.join(bin, 'http-echo'), ['--tls', chain, key], { encoding: 'utf8' });
