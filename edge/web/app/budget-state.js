@@ -22,7 +22,7 @@ const STATES = {
 /** Nodes before 0.15.0 tell only an outlook. @param {Budget} budget */
 const nameOf = ({ state, outlook }) => [state, outlook].find((name) => name && name in STATES) ?? 'unknown';
 
-/** @param {Budget} budget */
+/** @param {Pick<Budget, 'state'>} budget */
 export const isRefusing = ({ state }) => state === 'refusing';
 
 /** @param {Budget} budget */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the forms of budgets ask before they do something that surprises. Put `field` into the form. It shows
 // when the form is first sent, and the form then needs an answer.
-import { get, list } from '../api.js';
+import { list } from '../api.js';
 import { dollars } from '../format.js';
 import { h } from '../ui/dom.js';
 import { choiceField } from '../ui/form.js';
@@ -49,22 +49,4 @@ export function twinQuestion() {
         return choice.value === 'change' ? twin : undefined;
     }
     return { field: group, check };
-}
-
-/** Asks before a raise replaces an earlier one. */
-export function raiseQuestion() {
-    const box = /** @type {HTMLInputElement} */ (h('input', { type: 'checkbox' }));
-    const field = h('div', { hidden: true }, h('label.check', box, 'Replace the earlier raise'));
-    /** @param {{ budget: number, name?: string, by: string }} raise */
-    async function check({ budget, name, by }) {
-        if (box.checked || Number(by) === 0) {
-            return;
-        }
-        const { raised_nanos: raised } = await get('budget/show', { budget: `#${budget}`, name });
-        if (raised > 0) {
-            field.removeAttribute('hidden');
-            throw new Error(`The limit is already raised by ${dollars(raised)}. The new amount replaces that, so enter the sum to keep both.`);
-        }
-    }
-    return { field, check };
 }

@@ -4,6 +4,7 @@ import { get, list, post } from '../api.js';
 import { bindingName, bindingNote, forecastNote, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
+import { raiseAmount } from '../raise-amount.js';
 import { scopesInUse } from '../selling.js';
 import { seesAll, withoutRanking } from '../sight.js';
 import { h } from '../ui/dom.js';
@@ -12,7 +13,7 @@ import { countedModelsField, withModels } from '../ui/model-list.js';
 import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, teamChoices, withSubject } from '../ui/subject.js';
-import { raiseQuestion, twinQuestion } from './budget-questions.js';
+import { twinQuestion } from './budget-questions.js';
 import { memberSpendingCard } from './member-spending.js';
 
 export const WINDOWS = { monthly: 'Every month', weekly: 'Every week', daily: 'Every day', hourly: 'Every hour', absolute: 'Never' };
@@ -204,12 +205,13 @@ const respell = (budget, name) => ask({
 const isForMembers = (budget) => budget.scope === 'member' && budget.selector === '*';
 
 /** A member's counter has the member's number as its name. */
-async function sendRaise(budget, { email, ...values }, earlier) {
+async function sendRaise(budget, { email, limit, ...values }) {
     const member = isForMembers(budget) && (budget.member || (await get('member/show', { member: email })).member);
     const name = budget.selector === '*' && !isForEach(budget) ? budget.name : undefined;
     const raise = { name, ...values, budget: budget.budget, ...(member && { name: String(member) }) };
-    await earlier.check(raise);
-    return post('budget/raise', raise);
+    // The usual limit may have changed since the form opened.
+    const current = await get('budget/show', { budget: `#${raise.budget}`, name: raise.name });
+    return post('budget/raise', { ...raise, by: raiseAmount(current.limit ?? current.soft_limit, limit) });
 }
 
 /** A raise that does not help yet must not go by in a toast. */
@@ -221,22 +223,30 @@ function tellRaised(answer) {
     }
 }
 
+/** A budget that only slows calls has no hard limit, so a raise moves its soft limit. */
+const usualLimit = (budget) => (budget.limit === null ? budget.soft_limit_nanos : budget.limit_nanos);
+
+function raiseHint(budget) {
+    const usual = usualLimit(budget);
+    if (budget.raised_nanos > 0 && !isForEach(budget)) {
+        return `The limit is already raised to ${dollars(usual + budget.raised_nanos)}. To undo that, enter the usual limit of ${dollars(usual)}.`;
+    }
+    return `The usual limit is ${dollars(usual)}.`;
+}
+
 /** note: a line to show below a member's amounts. */
 export function raiseBudget(budget, note) {
-    const replaced = budget.raised_nanos > 0 && !isForEach(budget) ? `the earlier raise of ${dollars(budget.raised_nanos)}` : 'an earlier raise';
-    const earlier = raiseQuestion();
     ask({
         title: `Raise “${budgetName(budget)}” once`,
-        about: budget.reset && `On ${minute(budget.reset)} ${zone()} the limit goes back to ${dollars(budget.limit_nanos)}.`,
+        about: budget.reset && `On ${minute(budget.reset)} ${zone()} the limit goes back to ${dollars(usualLimit(budget))}.`,
         fields: [
             Boolean(budget.member) && h('div', amounts(budget), bindingNote(budget), note),
             isForEach(budget) && (isForMembers(budget) ? memberField('email', 'Member') : nameField('name', SCOPES[budget.scope], budget.scope, { required: true })),
-            moneyField('by', 'Extra amount', { required: true, hint: `It replaces ${replaced}. 0 takes that back.` }),
+            moneyField('limit', `New limit ${THIS[budget.window]}`, { required: true, hint: raiseHint(budget) }),
             reasonField(),
-            earlier.field,
         ],
         submit: 'Raise',
-        send: (values) => sendRaise(budget, values, earlier),
+        send: (values) => sendRaise(budget, values),
         done: tellRaised,
     });
 }

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The roster. The edge searches, and the page holds only the rows that it shows.
 import { asUnknown } from '../activity.js';
-import { getAll, getPages, list } from '../api.js';
+import { get, getAll, getPages, list } from '../api.js';
 import { bindingNote, isRefusing } from '../budget-state.js';
 import { count, date, money } from '../format.js';
 import { ROLES, SCIM_NOTES, STOPS, addressOf, dutiesOf, manages, memberLink, withoutRole } from '../people.js';
-import { mayRaise } from '../rights.js';
+import { canOf, mayRaise } from '../rights.js';
 import { bySight, seesAll } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { addButton, badge, button, card, empty, heading, muted, named, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
 import { teamChoices } from '../ui/subject.js';
-import { amounts, fullest, modelsNote, raiseFor } from './budgets.js';
+import { amounts, fullest, modelsNote, raiseBudget, raiseFor } from './budgets.js';
 import { invitationsCard, invitationsPage, invite } from './invitations.js';
 import { editMember, removeMember } from './member-dialogs.js';
 import { importMembers } from './member-import.js';
@@ -79,15 +79,32 @@ function monthCell({ month, budget }) {
     return [month === undefined ? muted('Unknown') : money(month), budget && [amounts(budget), h('div.note', modelsNote(budget)), bindingNote(budget)]];
 }
 
+/**
+ * An admin raises the budget that refuses the member, which can be the team's or the organisation's.
+ * A lead has Raise beside each member of the team.
+ * @param {Me} me @param {Spender} member
+ */
+function raiseAction(me, { budget, team }) {
+    if (!budget || !mayRaise(me, budget, team === me.team)) {
+        return false;
+    }
+    if (!canOf(me)('manage') || isRefusing(budget) || budget.state === 'used_up') {
+        return () => raiseFor(budget);
+    }
+    if (budget.binding_refuses && budget.binding_scope !== 'member') {
+        return async () => raiseBudget(await get('budget/show', { budget: `#${budget.binding}` }));
+    }
+    return false;
+}
+
 /** @param {Me} me @param {Spender} member */
 function actions(me, member) {
-    if (manages(me, member.role)) {
-        return rowActions(addressOf(member), {
-            Edit: !withoutRole(member) && (() => editMember(me, member)), Remove: member.member !== me.member && (() => removeMember(member)),
-        });
-    }
-    const { budget } = member;
-    return me.lead && budget && mayRaise(me, budget, member.team === me.team) && rowActions(addressOf(member), { Raise: () => raiseFor(budget) });
+    const [raise, mayChange] = [raiseAction(me, member), manages(me, member.role)];
+    return (raise || mayChange) && rowActions(addressOf(member), {
+        Raise: raise,
+        Edit: mayChange && !withoutRole(member) && (() => editMember(me, member)),
+        Remove: mayChange && member.member !== me.member && (() => removeMember(member)),
+    });
 }
 
 /** @param {Me} me @returns {import('../ui/sort.js').Column<Spender>[]} */
