@@ -44,7 +44,7 @@ import { withNameFilters } from './ui/names.js';
  * @property {boolean} [byTeam] Its tab shows a lead's own team.
  * @property {boolean} [filtered] Its figures depend on what the person may see (sight.js).
  * @property {boolean} [installation] It is about the whole installation, and is for those who see the providers.
- * @property {boolean} [anywhere] It is for everybody, and needs no organisation.
+ * @property {boolean} [anywhere] It needs no organisation.
  */
 /** @typedef {{ title: string, icon: string, pages: Page[] }} Entry */
 
@@ -94,7 +94,7 @@ const MENU = [
 /** @type {Page} */
 export const ACCOUNT = { name: 'account', title: 'Account', render: accountPage, needs: ['account'] };
 /** @type {Page} */
-export const MANUAL = { name: 'manual', title: 'Manual', render: manualPage, anywhere: true };
+export const MANUAL = { name: 'manual', title: 'Manual', render: manualPage, needs: ['manage'], anywhere: true };
 
 /** @param {string} name */
 export const pageNamed = (name) => [...MENU.flatMap(({ pages }) => pages), ACCOUNT, MANUAL].find((page) => page.name === name);

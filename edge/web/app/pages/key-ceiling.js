@@ -85,7 +85,7 @@ export function ceilingSentence(ceiling) {
     return h('span', `The tightest limit is ${ceilingName(ceiling)}, with `, left, '.');
 }
 
-/** The ceiling, and below it the key's own budget if that is another one. @param {Key} key @param {Budget[]} budgets @param {boolean} hasEnded */
+/** The ceiling, and below it the key's own budget if that is another one. @param {Caller} key @param {Budget[]} budgets @param {boolean} hasEnded */
 export function ceilingCell(key, budgets, hasEnded) {
     const own = budgetOf(budgets, 'key', key.key);
     const ceiling = !hasEnded && ceilingOf(key, budgets);

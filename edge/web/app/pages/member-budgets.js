@@ -9,7 +9,7 @@ import { linkHere, route } from '../route.js';
 import { h } from '../ui/dom.js';
 import { toast } from '../ui/form.js';
 import { empty, muted, named, rowActions, table } from '../ui/parts.js';
-import { MODES, THIS, addBudget, amounts, editBudget, modelsNote, raiseFor, removeBudget } from './budgets.js';
+import { MODES, THIS, addBudget, amounts, editBudget, fullest, modelsNote, raiseFor, removeBudget } from './budgets.js';
 import { ceilingOf, ceilingSentence } from './key-ceiling.js';
 
 /** @import { Me, Member, Row } from '../../answers.ts' */
@@ -41,18 +41,38 @@ export function tightestSentence({ member, team }, budgets) {
 export const giveBudget = (person, like) => addBudget({ scope: 'member', subject: `#${person.member}`, name: addressOf(person) },
     like && { ...like, budget: undefined, label: '', alert_at: undefined });
 
-/** @param {Budget} budget */
-const titleOf = (budget) => budget.label || (budget.scope === 'member' ? 'Personal budget' : whose(budget));
+/**
+ * Opens the form of the member's own budget for all models. A new budget begins with the values of the default that it replaces.
+ * @param {Person} person @param {Budget[]} budgets from withMemberCounters
+ */
+export function setBudgetOf(person, budgets) {
+    const counters = budgets.filter(({ member, models }) => member === person.member && models.length === 0);
+    /** @type {Budget[]} */
+    const candidates = fullest(counters.map((counter) => ({ ...counter, name: addressOf(person) })));
+    const own = candidates.find(({ selector }) => selector !== '*');
+    return own ? editBudget(own) : giveBudget(person, candidates[0]);
+}
 
-/** @param {Budget} budget */
-function kindOf({ scope, selector, team_name: team }) {
+/** @param {Budget} budget @param {boolean} [isMine] whether the reader is the person whom the budget binds */
+function titleOf(budget, isMine) {
+    if (budget.scope === 'member') {
+        return budget.label || 'Personal budget';
+    }
+    return budget.scope === 'team' && isMine ? 'Your team' : whose(budget);
+}
+
+/** Refusals quote a budget's name, so the note of a shared budget has the name. @param {Budget} budget @param {boolean} isMine */
+function kindOf({ scope, selector, name, label, team_name: team }, isMine) {
     if (scope !== 'member') {
-        return 'Shared with others';
+        return [scope === 'team' ? `Shared by everybody in ${name}` : 'Shared by everybody', Boolean(label) && h('div', `Budget “${label}”`)];
     }
     if (team) {
         return `The same for each member of ${team}`;
     }
-    return selector === '*' ? 'The same for each member' : 'Set for this member';
+    if (selector === '*') {
+        return 'The same for each member';
+    }
+    return isMine ? 'Set for you' : 'Set for this member';
 }
 
 /** @param {Me} me @param {Person} person @param {Budget} budget */
@@ -92,14 +112,14 @@ export function openLinkedRaise(me, person, budgets) {
     }
 }
 
-/** @param {Budget[]} budgets @param {(budget: Budget) => unknown} [actionsOf] */
-export function budgetsTable(budgets, actionsOf) {
+/** @param {Budget[]} budgets @param {{ isMine?: boolean, actionsOf?: (budget: Budget) => unknown }} options */
+export function budgetsTable(budgets, { isMine = false, actionsOf }) {
     /** @type {[string, (budget: Budget) => unknown, string?][]} */
     const columns = [
-        ['Budget', (budget) => named(titleOf(budget), [modelsNote(budget), kindOf(budget)]), 'who'],
+        ['Budget', (budget) => named(titleOf(budget, isMine), [modelsNote(budget), kindOf(budget, isMine)]), 'who'],
         ['Left', (budget) => [budget.limit === null ? muted('No limit') : h('strong', money(budget.left_nanos)), bindingNote(budget)], 'number'],
         ['Spent', amounts, 'meter'],
-        ['When it runs out', (budget) => MODES[/** @type {keyof MODES} */ (budget.mode)]],
+        ['At the limit', (budget) => MODES[/** @type {keyof MODES} */ (budget.mode)]],
         [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : 'Never'), 'when'],
         ['Actions', (budget) => actionsOf?.(budget), 'buttons'],
     ];

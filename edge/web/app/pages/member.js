@@ -63,7 +63,7 @@ export async function memberPage(view) {
                 about: [tightestSentence(member, budgets),
                     can('manage') && h('div', 'A budget for this member replaces the one for each member that counts the same models.')],
                 action: can('manage') && addButton('New budget', () => giveBudget(member), ''),
-            }, budgetsTable(budgets, (budget) => budgetActions(me, member, budget))),
+            }, budgetsTable(budgets, { actionsOf: (budget) => budgetActions(me, member, budget) })),
             accessCard(me, member),
             card({ title: 'Personal keys' }, personalKeysTable(keys, budgets, view, empty('No personal keys', 'Members make them on the page My keys.'))),
         ],

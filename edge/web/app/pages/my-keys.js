@@ -4,15 +4,15 @@ import { post } from '../api.js';
 import { minute, zone } from '../format.js';
 import { STOPS, keysOf } from '../people.js';
 import { link } from '../route.js';
-import { agentCard } from '../ui/agent-lines.js';
 import { h } from '../ui/dom.js';
 import { ask, choiceField, sideBySide, textField } from '../ui/form.js';
-import { showClients, showKey, snippet } from '../ui/new-key.js';
-import { CA_LINES, caButton, caFingerprint, ownCa } from '../ui/own-ca.js';
+import { showClients, showKey } from '../ui/new-key.js';
+import { ownCa } from '../ui/own-ca.js';
 import { addButton, banner, button, card, empty, heading } from '../ui/parts.js';
 import { waysIn } from '../ui/ways.js';
 import { treeCard } from './child-keys.js';
-import { EXPIRY, personalKeysTable } from './keys.js';
+import { connectCard } from './connect-steps.js';
+import { EXPIRY, hasEnded, personalKeysTable } from './keys.js';
 import { budgetsOf, budgetsTable, tightestSentence } from './member-budgets.js';
 import { tryLink } from './try.js';
 
@@ -29,37 +29,30 @@ const create = (me) => ask({
     done: (/** @type {Answer<'key/create'>} */ answer) => showKey(answer, me.api_url, me.models),
 });
 
-/** @param {Answer<'ca'>} ca */
-const caCard = (ca) => card({
-    title: 'Certificate', about: 'Clients must trust Holdfast’s own CA. Save it in your home folder, and set these variables where the client runs.',
-    action: caButton(ca),
-}, h('div.list', snippet('the lines for the CA', CA_LINES), caFingerprint(ca)));
-
 /** @param {View} view */
 export async function myKeysPage(view) {
     const { me, can } = view;
     const [keys, budgets, ca, ways] = await Promise.all([keysOf(me.member), budgetsOf(me), can('keys') && ownCa(me.api_url), waysIn()]);
     const stop = STOPS[me.keys_stopped ?? ''];
-    const firstKey = ways.terminal
-        ? 'For Claude Code or Codex, sign in with the lines below. For an SDK or curl, press New key.'
-        : 'Create one. It comes with lines to paste into Claude Code, Codex, an SDK or curl.';
+    const steps = can('keys') && connectCard(me.api_url, ca || null, ways);
+    const needsKey = keys.every(hasEnded);
     return [
         heading('My keys', 'Your personal keys, and what you have left to spend.', tryLink(can), can('keys') && addButton('New key', () => create(me))),
         stop && (keys.length > 0 || me.keys_stopped === 'blocked') && banner('warn', `Your keys are stopped. ${stop.why}. ${stop.advice}`),
         me.stops && me.stops_soon && keys.length > 0 && banner('warn',
             `Your keys stop on ${minute(me.stops)} ${zone()}. ${(me.sso ? STOPS.idle : STOPS.sso_only).advice}`),
+        needsKey && steps,
         await treeCard(keys, budgets, view),
         card({
             title: 'Budgets', about: ['A call must fit each one that applies to it. ', tightestSentence(me, budgets)],
             action: h('a', { href: link('usage', { member: `#${me.member}` }) }, 'My usage'),
-        }, budgetsTable(budgets)),
+        }, budgetsTable(budgets, { isMine: true })),
         card({
             title: 'Keys',
             about: ['Base URL: ', h('code', `${me.api_url}/v1`),
                 me.models.length > 0 && ['. They may use only ', h('a', { href: link('models') }, 'some models'), '.']],
             action: can('keys') && keys.length > 0 && button('Connect a client', () => showClients(me.api_url)),
-        }, personalKeysTable(keys, budgets, view, empty('No keys yet', can('keys') ? firstKey : 'Viewers cannot make keys.'))),
-        can('keys') && ways.terminal && agentCard(me.api_url, Boolean(ca)),
-        ca && caCard(ca),
+        }, personalKeysTable(keys, budgets, view, empty('No keys yet', can('keys') ? 'Follow the steps above. For an SDK or curl, press New key.' : 'Viewers cannot make keys.'))),
+        !needsKey && steps,
     ];
 }

@@ -3,15 +3,14 @@
 import { h } from './dom.js';
 import { tell } from './form.js';
 import { FETCH_SCRIPT, snippet } from './new-key.js';
-import { CA_FILE } from './own-ca.js';
-import { button, card } from './parts.js';
+import { CA_PATH } from './own-ca.js';
+import { button } from './parts.js';
 
-const TRUST = `export SSL_CERT_FILE=~/${CA_FILE}`;
+const TRUST = `export SSL_CERT_FILE=${CA_PATH}`;
 // Unlike SSL_CERT_FILE, these take the public CAs from no other program, so they can stand in a profile.
 const LASTING_TRUST = `export NODE_EXTRA_CA_CERTS=~/.holdfast/ca.crt
 export CODEX_CA_CERTIFICATE=~/.holdfast/ca.crt`;
 const START = `${FETCH_SCRIPT}
-sh ~/holdfast.sh login
 sh ~/holdfast.sh claude`;
 
 const SETTINGS = [{
@@ -37,7 +36,7 @@ auth = { command = "sh", args = ["-c", "sh ~/holdfast.sh key"] }`,
 const withAddress = (text, url) => text.replace('$EDGE', () => url);
 
 /** @param {string} url @param {boolean} hasOwnCa */
-const showSettings = (url, hasOwnCa) => tell('Lasting settings',
+const showSettings = (url, hasOwnCa) => tell('Make Holdfast the default',
     'Sign in once, and add these settings. The agent then uses Holdfast however you start it. They contain no secret.',
     SETTINGS.map(({ agent, file, text }) => h('div.field',
         h('p.name', `${agent}: `, h('code', file)), snippet(`the settings for ${agent}`, withAddress(text, url)))),
@@ -46,12 +45,13 @@ const showSettings = (url, hasOwnCa) => tell('Lasting settings',
         h('p.note', 'If Codex has run without them, stop its server once: ', h('code', 'codex app-server daemon stop'))));
 
 /** @param {string} url whoami's api_url @param {boolean} hasOwnCa */
-export function agentCard(url, hasOwnCa) {
+export const settingsButton = (url, hasOwnCa) => button('Make Holdfast the default', () => showSettings(url, hasOwnCa));
+
+/** @param {string} url whoami's api_url @param {boolean} hasOwnCa */
+export function agentLines(url, hasOwnCa) {
     const lines = hasOwnCa ? `${TRUST}\n${START}` : START;
-    return card({
-        title: 'Claude Code and Codex',
-        about: ['Run these lines on a Mac or on Linux. Signing in makes your key.', hasOwnCa && ' First save the CA below in your home folder.'],
-        action: button('Lasting settings', () => showSettings(url, hasOwnCa)),
-    }, h('div.list', snippet('the lines for an agent', withAddress(lines, url)),
-        h('p.note', 'For Codex, end with ', h('code', 'codex'), '. To cap one run at $5, put ', h('code', '--budget 5'), ' before the agent’s name.')));
+    return [
+        snippet('the lines for an agent', withAddress(lines, url)),
+        h('p.note', 'For Codex, end with ', h('code', 'codex'), '. To cap one run at $5, put ', h('code', '--budget 5'), ' before the agent’s name.'),
+    ];
 }

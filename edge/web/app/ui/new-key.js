@@ -66,7 +66,7 @@ function trustField(url) {
     const field = h('div', h('p.note', 'If a client does not trust the certificate, ask your administrator for its CA file. Name that file in ',
         h('code', 'SSL_CERT_FILE'), ' and ', h('code', 'NODE_EXTRA_CA_CERTS'), '.'));
     ownCa(url).then((ca) => ca && field.replaceChildren(h('details', h('summary', 'Clients must trust Holdfast’s own CA'), h('div.fields',
-        h('p', 'Save it in your home folder, and set these variables where the client runs.'), h('div', caButton(ca)), snippet('the lines for the CA', CA_LINES), caFingerprint(ca)))));
+        h('p', 'Save it in your Downloads folder, and set these variables where the client runs.'), h('div', caButton(ca)), snippet('the lines for the CA', CA_LINES), caFingerprint(ca)))));
     return field;
 }
 

@@ -6,8 +6,9 @@ import { icon } from './icons.js';
 
 /** @import { Answer } from '../../answers.ts' */
 
-export const CA_FILE = 'holdfast-ca.crt';
-export const CA_LINES = `export SSL_CERT_FILE=~/${CA_FILE}\nexport NODE_EXTRA_CA_CERTS=~/${CA_FILE}`;
+const CA_FILE = 'holdfast-ca.crt';
+export const CA_PATH = `~/Downloads/${CA_FILE}`;
+export const CA_LINES = `export SSL_CERT_FILE=${CA_PATH}\nexport NODE_EXTRA_CA_CERTS=${CA_PATH}`;
 
 /** @type {Answer<'ca'> | undefined} */
 let known;
