@@ -27,7 +27,7 @@ export const withoutRole = ({ removed, scim }) => (removed && 'Removed') || (sci
 /** @type {Record<string, string>} */
 export const SCIM_NOTES = { managed: 'Managed by SCIM', provisioned: 'Joins by single sign-on', deactivated: 'By the identity provider' };
 
-/** What a person does beside the role. @param {Me | Member} person */
+/** What a person does beside the role. @param {{ lead?: boolean, finance?: boolean }} person */
 export const dutiesOf = ({ lead, finance }) => [lead && 'Lead', finance && 'Finance'].filter(Boolean);
 
 /** mayRaise for the counters of many members, which do not tell their teams. @param {Me} me */

@@ -2,14 +2,14 @@
 // Pending invitations with the state of their mail, and the dialog that makes one.
 import { getPages, post } from '../api.js';
 import { count, date } from '../format.js';
-import { ROLES, manages } from '../people.js';
+import { ROLES, dutiesOf, manages } from '../people.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, secretBox, tell, textField, toast } from '../ui/form.js';
 import { adviceFor, lacksMailServer, mailServerFold } from '../ui/mail-server.js';
 import { sentences } from '../ui/names.js';
 import { badge, card, empty, heading, isFound, muted, named, pager, rowActions, searchBox, table } from '../ui/parts.js';
-import { placeFields } from './member-dialogs.js';
+import { dutyFields, placeFields } from './member-dialogs.js';
 
 /** @import { Answer, Me, Row, View } from '../../answers.ts' */
 /** @typedef {Row<'invite/list'>} Invitation */
@@ -34,6 +34,9 @@ function showInvited(me, answer) {
     }
 }
 
+/** An edge that is not upgraded refuses the two flags, so they are sent only if set. @param {{ lead?: boolean, finance?: boolean }} values */
+const sendInvitation = ({ lead, finance, ...rest }) => post('member/invite', { ...rest, lead: lead || undefined, finance: finance || undefined });
+
 /** @param {Me} me @param {Invitation} [former] the one that it replaces */
 export const invite = async (me, former) => ask({
     title: former ? 'Invite again' : 'Invite a person',
@@ -41,9 +44,10 @@ export const invite = async (me, former) => ask({
     fields: [
         textField('email', 'E-mail address', { type: 'email', required: true, value: former?.email, readonly: Boolean(former) }),
         await placeFields(me, former ?? { role: 'member', team: 0 }),
+        dutyFields(former ?? {}),
     ],
     submit: 'Send invitation',
-    send: (/** @type {object} */ values) => post('member/invite', values),
+    send: sendInvitation,
     done: (/** @type {Answer<'member/invite'>} */ answer) => showInvited(me, answer),
 });
 
@@ -66,7 +70,7 @@ async function pending(most, after) {
 /** @param {Me} me @returns {[string, (invitation: Invitation) => unknown, string?][]} */
 const columns = (me) => [
     ['Invited', (row) => named(row.email, Boolean(row.invited_by) && `By ${row.invited_by}`)],
-    ['Role', (row) => ROLES[row.role ?? '']],
+    ['Role', (row) => [ROLES[row.role ?? ''], dutiesOf(row).map((duty) => [' ', badge(duty)])]],
     ['Team', (row) => row.team_name || muted('No team')],
     ['Mail', (row) => [badge(...MAIL[row.mail ?? '']), Boolean(row.mail_failure) && h('div.note.failure', row.mail_failure)]],
     ['Expires', (row) => date(row.expires), 'when'],

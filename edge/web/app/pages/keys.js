@@ -13,6 +13,7 @@ import { modelsField, withModels } from '../ui/model-list.js';
 import { doneWithNotice, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { showKey } from '../ui/new-key.js';
 import { addButton, badge, card, empty, heading, isFound, muted, named, oneLine, picker, rowActions, searchBox, table } from '../ui/parts.js';
+import { editWarning, isSignInKey } from '../ui/sign-in-key.js';
 import { teamChoices } from '../ui/subject.js';
 import { WINDOWS } from './budgets.js';
 import { treeCard, treeLink } from './child-keys.js';
@@ -73,6 +74,7 @@ const edit = (key, second = secondName('key')) => ask({
     title: `Edit “${keyName(key)}”`,
     fields: [
         textField('label', 'Name', { required: true, value: key.label }),
+        isSignInKey(key) && editWarning(key),
         settingsFields(key, key.expires ? { '': date(key.expires), ...EXPIRY } : EXPIRY),
         second.field,
     ],
@@ -88,6 +90,16 @@ const rotate = (key, me) => ask({
     submit: 'Rotate key',
     send: (values) => post('key/rotate', { ...values, key: key.key }),
     done: (answer) => showKey(answer, me.api_url, key.models),
+});
+
+const block = (key) => ask({
+    title: `Block “${keyName(key)}”?`,
+    about: ['Its calls are refused at once, and so are the calls of its child keys. You can unblock it later.',
+        isSignInKey(key) && ' A new sign-in does not undo the block.'],
+    submit: 'Block key',
+    style: 'danger',
+    send: () => post('key/set', { key: key.key, blocked: true }),
+    done: 'Key blocked.',
 });
 
 const unblock = (key) => ask({
@@ -125,7 +137,7 @@ function status(key, me, budgets) {
         return badge(key.revoked ? 'Revoked' : 'Expired');
     }
     if (key.blocked) {
-        return badge('Blocked', 'warn');
+        return [badge('Blocked', 'warn'), h('div.note', key.blocked_by === 'lead' ? 'By a team lead' : 'By an admin')];
     }
     const stop = STOPS[key.stopped];
     if (stop) {
@@ -151,9 +163,14 @@ const holder = (key) => [
 /** A stopped key gets no new secret, as that would not work either. */
 function actions(key, { me, can }) {
     const mayEnd = can('manage') || (can('keys') && key.member === me.member);
-    return mayEnd && !key.revoked && rowActions(keyName(key), {
-        Unblock: can('manage') && key.blocked && (() => unblock(key)),
-        Edit: can('manage') && (() => edit(key)), Rotate: !STOPS[key.stopped] && (() => rotate(key, me)), Revoke: () => revoke(key),
+    const mayBlock = can('manage') || (can('lead') && key.team === me.team);
+    const mayUnblock = can('manage') || (mayBlock && key.blocked_by === 'lead');
+    return (mayEnd || mayBlock) && !key.revoked && rowActions(keyName(key), {
+        Unblock: mayUnblock && key.blocked && (() => unblock(key)),
+        Edit: can('manage') && (() => edit(key)),
+        'Block key': mayBlock && !key.blocked && !hasEnded(key) && (() => block(key)),
+        Rotate: mayEnd && !STOPS[key.stopped] && (() => rotate(key, me)),
+        Revoke: mayEnd && (() => revoke(key)),
     });
 }
 

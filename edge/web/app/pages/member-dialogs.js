@@ -7,6 +7,7 @@ import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, onlyIf, reasonField, sideBySide } from '../ui/form.js';
 import { modelsField, withModels } from '../ui/model-list.js';
 import { doneWithNotice } from '../ui/names.js';
+import { isSignInKey } from '../ui/sign-in-key.js';
 import { teamChoices } from '../ui/subject.js';
 
 /** @import { Me, Member, Row } from '../../answers.ts' */
@@ -30,11 +31,23 @@ const keysWarning = (text, keys) => h('div.consequence.warn', h('p.name', text),
 const isAdmin = (role) => role === 'admin' || role === 'owner';
 const TOKENS_STOP = 'The admin tokens and invitations that this person made stop working.';
 
-const LEAD = 'Lead: sees the team, gets its alerts, and raises its members within its budget';
+const LEAD = 'Lead: sees the team, gets its alerts, blocks its keys, and raises its members within its budget';
 const FINANCE = 'Finance: reads all spend and the statements, and saves CSV';
 
 /** @param {Place} place */
 const mayLead = ({ role, team }) => role !== 'viewer' && Boolean(team);
+
+/** The fields `lead` and `finance` of an invitation. @param {{ lead?: boolean, finance?: boolean }} now */
+export const dutyFields = ({ lead, finance }) => [onlyIf(mayLead, checkField('lead', LEAD, lead)), checkField('finance', FINANCE, finance)];
+
+/** What happens to the keys of a member who moves without them. @param {Row<'key/list'>[]} keys */
+function stayWarning(keys) {
+    const staying = keys.filter((key) => !isSignInKey(key));
+    return [
+        staying.length > 0 && keysWarning('The keys stay in the old team, so they will stop:', staying),
+        staying.length < keys.length && h('p.note', 'A key from a sign-in always moves with its member.'),
+    ];
+}
 
 /**
  * A change of team ends the flag `lead`, unless the same request gives it.
@@ -65,7 +78,7 @@ export async function editMember(me, member) {
                 onlyIf((/** @type {Place} */ now) => now.role === 'viewer', keysWarning('A viewer makes no calls. These keys will stop:', working)),
                 onlyIf((/** @type {Place} */ now) => now.role !== 'viewer' && moves(now),
                     checkField('move_keys', 'Move the personal keys to the new team', true),
-                    onlyIf((/** @type {Place} */ now) => !now.move_keys, keysWarning('The keys stay in the old team, so they will stop:', working))),
+                    onlyIf((/** @type {Place} */ now) => !now.move_keys, stayWarning(working))),
             ],
             isAdmin(member.role) && onlyIf((/** @type {Place} */ now) => !isAdmin(now.role), h('p.consequence.warn', TOKENS_STOP)),
             reasonField(),

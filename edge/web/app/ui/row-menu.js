@@ -7,7 +7,7 @@ import { icon } from './icons.js';
 /** @typedef {[text: string, run: () => unknown]} Action */
 
 const DESTRUCTIVE = ['Delete', 'Revoke', 'Remove'];
-const IN_MENU = ['Rotate', ...DESTRUCTIVE];
+const IN_MENU = ['Block key', 'Rotate', ...DESTRUCTIVE];
 
 /** Screen readers also get the row's name. @param {string} name @param {Action} action */
 const actionButton = (name, [text, onclick]) =>
