@@ -126,7 +126,7 @@ test('F46_the_life_of_a_key: made, charged, stopped by its budget, paused, rotat
 
     await answers(key, 402, { max_tokens: 400, metadata: { mock_tokens: 400 } });
     await visit(page, 'Budgets');
-    await act('Raise pilot', { 'Extra amount': '5' });
+    await act('Raise pilot', { 'New limit': '5' });
     await answers(key, 200, { max_tokens: 400 });
     await act('Edit pilot', { 'When it runs out': 'Only send an alert' });
 

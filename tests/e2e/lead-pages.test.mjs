@@ -95,9 +95,9 @@ test('F46_reports_tell_keys_of_one_name_apart_and_teams_fold_them', async () => 
     assert.equal(await page.locator('.legend li').first().textContent(), 'laptop (dev8@example.com)');
     assert.deepEqual(await row('dev1@').locator('th').allTextContents(), [keys[0], twin].map((key) => `laptop (dev1@example.com, ${key.public})`));
     await visit(page, 'Teams');
-    assert.match(await row('4 more keys').innerText(), /\$0\.65/);
-    await row('4 more keys').getByRole('link').click();
-    await row(twin.public).waitFor();
+    assert.match(await row('Show 3 more').innerText(), /\$0\.65/);
+    await row('Show 3 more').getByRole('link').click();
+    assert.match(await row('dev1@').innerText(), /\$0\.15/, 'one row has both laptops');
 });
 
 test('F46_a_row_menu_keeps_its_key_while_rows_move_and_revoked_keys_are_hidden', async () => {
@@ -127,7 +127,7 @@ test('F46_a_new_budget_asks_who_how_much_and_how_often', async () => {
 test('F46_the_lead_raises_a_refused_member_renames_a_team_and_moves_the_member_with_the_key', async () => {
     await visit(page, 'Overview');
     await pressButton(card('Who is refused'), 'Raise dev8@example.com');
-    await dialog.getByLabel('Extra amount').fill('1');
+    await dialog.getByLabel('New limit this month').fill('1.85');
     await submit('Raise');
     assert.match(await card('Most refused keys').innerText(), /laptop \(dev8@example.com\)\s+3 calls/);
 

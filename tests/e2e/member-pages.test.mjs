@@ -124,7 +124,7 @@ test('F69_a_new_key_comes_with_lines_that_work_and_the_page_shows_what_is_left',
     await press('Done');
     await until('what is left', async () => await amount(row('Personal budget').first()) === nanos('200') - mini - other
         && await amount(row('Only gpt-4o-m*')) === nanos('50') - mini);
-    await row('Team research').waitFor();
+    await row('Your team').waitFor();
     await look('my-keys');
     await page.getByRole('link', { name: 'My usage' }).click();
     await shows(`Member: ${mia.email}`);
@@ -148,12 +148,12 @@ test('F69_one_member_gets_another_budget_and_a_raise', async () => {
     await answers(key, 402);
     await shows('Set for this member');
     await look('member');
-    await act('Raise Personal budget', { 'Extra amount': '5' });
+    await act('Raise Personal budget', { 'New limit': '5' });
     await answers(key, 200);
     await visit(page, 'Alerts');
     await row(`Member ${mia.email}`).first().waitFor();
     await visit(page, 'Budgets');
-    await act('Raise Each member: gpt-4o-m*', { Member: mia.email, 'Extra amount': '7' });
+    await act('Raise Each member: gpt-4o-m*', { Member: mia.email, 'New limit': '57' });
     await act(`Delete Member ${mia.email}`);
     assert.deepEqual((await mia.ok(`budget/list?member=${mia.member}`)).budgets.map(({ raised }) => raised), ['0.00', '7.00']);
 });
@@ -172,12 +172,12 @@ test('F69_a_refused_member_comes_first_until_a_raise_in_the_table_of_members', a
     assert.equal(await page.locator('.card', { hasText: /^(Who is refused|Budgets at risk)/ }).getByText(mia.email).count(), 1);
     await look('overview-refused');
     await visit(page, 'Budgets');
-    await act(`Raise for ${mia.email} tiny · Only gpt-4o`, { 'Extra amount': '3' });
+    await act(`Raise for ${mia.email} tiny · Only gpt-4o`, { 'New limit': '3' });
     await page.getByText('1 refused').waitFor({ state: 'detached' });
     await answers(key, 200);
     await act('Delete tiny');
     await visit(page, 'Teams');
-    assert.match(await row(HOSTILE).innerText(), /mia@example.com.*Today/s);
+    assert.match(await row(mia.email).innerText(), /<img.*Today/s);
     await look('teams');
 });
 
@@ -195,7 +195,7 @@ test('F14_the_form_has_the_command_that_raises_the_parent', async () => {
     await act('Delete large');
 });
 
-test('the forms ask before they make a twin or replace a raise', async () => {
+test('the forms ask before they make a twin, and Raise sets the exact new limit', async () => {
     const rows = async () => (await acme.ctl('budget', 'list', '--member', mia.email)).budgets.filter(({ window, deleted }) => window === 'weekly' && !deleted);
     const whose = { 'Applies to': 'One member', 'Which member': mia.email, 'Starts again': 'Every week' };
     await be(admin, 'budgets');
@@ -208,14 +208,20 @@ test('the forms ask before they make a twin or replace a raise', async () => {
     await finish();
     assert.deepEqual((await rows()).map(({ label, limit }) => [label, limit]), [['brisk', '50.00']]);
 
-    await act('Raise brisk', { 'Extra amount': '5' });
-    await fill('Raise brisk', { 'Extra amount': '2' });
-    await submit();
-    await dialog.getByText('already raised by $5.00').waitFor();
+    await act('Raise brisk', { 'New limit this week': '55' });
+    await fill('Raise brisk');
+    await dialog.getByText('already raised to $55.00').waitFor();
+    for (const [typed, problem] of [['1,000', 'without a comma'], ['2', 'below the usual limit of $50.00']]) {
+        await dialog.getByLabel('New limit').fill(typed);
+        await submit();
+        await dialog.getByText(problem).waitFor();
+    }
     await look('second-raise');
-    await dialog.getByLabel('Replace the earlier raise').check();
-    await finish();
-    assert.equal((await rows())[0].raised, '2.00');
+    await press('Cancel');
+    for (const [typed, raised] of [['$57.10', '7.10'], ['50', '0.00']]) {
+        await act('Raise brisk', { 'New limit': typed });
+        assert.equal((await rows())[0].raised, raised);
+    }
     await act('Delete brisk');
 });
 

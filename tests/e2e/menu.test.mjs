@@ -137,11 +137,14 @@ test('F46_a_developer_sees_three_entries_and_own_figures_first_and_can_open_the_
     }
     assert.deepEqual(await pageTitles(developer), ['My keys', 'API keys', 'Usage', 'Calls', 'Models and prices', 'Guardrails',
         'Overview', 'Budgets', 'Rate limits', 'Alerts', 'Members', 'Teams']);
-    for (const [name, title] of [['customers', 'Customers'], ['billing', 'Billing'], ['statements', 'Not for your role'], ['manual', 'Manual']]) {
+    for (const [name, title] of [['customers', 'Customers'], ['billing', 'Billing'], ['statements', 'Not for your role'], ['manual', 'Not for your role']]) {
         await open(developer, name);
         await titled(developer, title);
     }
-    await look(developer, 'manual');
+    assert.equal(await developer.getByRole('link', { name: 'Manual' }).count(), 0);
+    await owner.getByRole('link', { name: 'Manual', exact: true }).click();
+    await titled(owner, 'Manual');
+    await look(owner, 'manual');
     await developer.close();
 });
 

@@ -218,18 +218,18 @@ test('after expose a developer needs only My keys for a capped run, which then s
     await page.getByRole('button', { name: 'Sign out' }).waitFor();
     await open('my-keys');
     const [download] = await Promise.all([page.waitForEvent('download'), main.getByRole('link', { name: 'Download the CA' }).click()]);
-    await download.saveAs(join(machine.home, download.suggestedFilename()));
+    await download.saveAs(join(machine.home, 'Downloads', download.suggestedFilename()));
     await main.getByText(new X509Certificate(readFileSync(machine.file('certs/web-ca.crt'))).fingerprint256).waitFor();
-    const [start, trust] = await main.locator('.snippet code').allTextContents();
+    const start = await main.locator('.snippet code').textContent();
     const { api_url } = await page.evaluate("fetch('admin/v1/whoami').then((answer) => answer.json())");
     const manual = (heading, language) => linesUnder('clients/script.md', heading, language).join('\n').replace('$EDGE', api_url);
     assert.equal(start, `${manual('With a private CA')}\n${manual('Sign in and start an agent')}`);
     await look('agent-lines');
-    await pressButton(main, 'Lasting settings');
-    await look('lasting-settings');
-    assert.deepEqual((await dialog('Lasting settings').locator('.snippet code').allTextContents()).map((text) => text.replace(/^ +/gm, '')),
-        ['json', 'toml', 'sh'].map((language) => manual('Lasting settings', language)));
-    await send('Lasting settings');
+    await pressButton(main, 'Make Holdfast the default');
+    await look('default-settings');
+    assert.deepEqual((await dialog('Make Holdfast the default').locator('.snippet code').allTextContents()).map((text) => text.replace(/^ +/gm, '')),
+        ['json', 'toml', 'sh'].map((language) => manual('Make Holdfast the default', language)));
+    await send('Make Holdfast the default');
 
     await upToDate(page);
     await pressButton(main, 'New key');
@@ -248,15 +248,16 @@ test('after expose a developer needs only My keys for a capped run, which then s
         return made.locator('fieldset:visible .snippet code').textContent();
     };
     assert.match(await linesFor('Gemini CLI'), /GOOGLE_GEMINI_BASE_URL=https:.*\nexport GEMINI_API_KEY=sk-hf-/);
+    await made.getByText('Clients must trust').click();
+    const trust = await made.locator('details .snippet code').textContent();
     for (const client of ['A capped run with holdfast-run', 'A capped run with only curl (Mac)']) {
         const { stdout } = await run('sh', ['-c', `${trust}\n${await linesFor(client)}`], { env, cwd: machine.home });
         assert.deepEqual(stdout.match(/^served$/gm), ['served'], client);
     }
-    await made.getByText('Clients must trust').click();
     await look('capped-run');
     const [, HOLDFAST_URL, HOLDFAST_API_KEY] = /URL=(\S+)\n.*KEY=(\S+)/.exec(await linesFor('A capped run with holdfast-run'));
     await onTerminal('holdfast-run', ['--budget', '5', '--', 'claude'],
-        { env: { ...env, HOLDFAST_URL, HOLDFAST_API_KEY, SSL_CERT_FILE: join(machine.home, download.suggestedFilename()) }, cwd: machine.home });
+        { env: { ...env, HOLDFAST_URL, HOLDFAST_API_KEY, SSL_CERT_FILE: join(machine.home, 'Downloads', download.suggestedFilename()) }, cwd: machine.home });
     await send('Copy the key');
 
     await main.getByRole('link', { name: 'Child keys of agent' }).click();

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // F96: the dashboard of a company of teams, as its admin, a lead, a developer and the finance person see it.
-// HOLDFAST_PICTURES=FOLDER saves pictures at both widths.
+// HOLDFAST_PICTURES=FOLDER saves pictures at both widths, light and dark.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test, { after, afterEach } from 'node:test';
-import { DESKTOP, PHONE, assertAccessible, launchBrowser, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
+import { DESKTOP, LOOKS, PHONE, assertAccessible, launchBrowser, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
 import { startProvider } from './lib/oidc.mjs';
 import { join, linkIn, startWithPeople } from './lib/people.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
@@ -15,7 +15,9 @@ const PASSWORD = 'four plain words here';
 
 const [browser, provider] = await Promise.all([launchBrowser(), startProvider({ after })]);
 after(() => browser.close());
-const { cluster, url, relay } = await startWithPeople({ after }, { edit: (text) => text + provider.section(text, 'org = acme\nlabel = Acme ID') });
+const { cluster, url, relay } = await startWithPeople({ after }, {
+    people: 'terminal_sign_in = true', edit: (text) => text + provider.section(text, 'org = acme\nlabel = Acme ID'),
+});
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '1.004' }) });
 const acme = await Tenant.create(cluster, 'acme', { args: ['--credit-line', 'unlimited'] });
 await acme.budget('org', null, '100', '--window', 'monthly');
@@ -76,9 +78,10 @@ async function submit(name) {
 }
 
 async function picture(name) {
-    for (const size of process.env.HOLDFAST_PICTURES ? [PHONE, DESKTOP] : []) {
+    for (const [colorScheme, size] of process.env.HOLDFAST_PICTURES ? LOOKS : []) {
+        await page.emulateMedia({ colorScheme });
         await page.setViewportSize(size);
-        await page.screenshot({ path: `${process.env.HOLDFAST_PICTURES}/${name}-${size.width}.png`, fullPage: true });
+        await page.screenshot({ path: `${process.env.HOLDFAST_PICTURES}/${name}-${size.width}-${colorScheme}.png`, fullPage: true });
     }
 }
 
@@ -137,7 +140,7 @@ test('F96_the_pages_count_the_refused_members_and_show_what_binds_them', async (
     });
     await t.test('Teams', async () => {
         await visit(page, 'Teams');
-        assert.match(await row('dev-laptop').innerText(), /Personal budget\s+\$1\.00 left this month/);
+        assert.match(await row(dev.email).innerText(), /Personal budget\s+\$1\.00 left this month/);
         await picture('admin-teams');
     });
     await t.test('Budgets on a phone, after the first day of refusals', async () => {
@@ -191,7 +194,7 @@ test('F96_the_link_in_the_mail_opens_the_form_after_each_way_to_sign_in', async 
 
 test('F96_a_lead_raises_members_and_hears_when_the_team_has_nothing_left', async () => {
     await be(lead, await raiseLink(dev));
-    await raiseForm(page, dev).getByLabel('Extra amount').fill('5');
+    await raiseForm(page, dev).getByLabel('New limit this month').fill('7');
     await picture('lead-raise');
     await submit('Raise');
     assert.equal(await dialog.count(), 0, 'the link opens the form once');
@@ -200,7 +203,7 @@ test('F96_a_lead_raises_members_and_hears_when_the_team_has_nothing_left', async
     await visit(page, 'Members');
     await assertAccessible(page);
     await pressButton(page, `Raise ${peer.email}`);
-    await dialog.getByLabel('Extra amount').fill('5');
+    await dialog.getByLabel('New limit this month').fill('7');
     await pressButton(dialog, 'Raise');
     assert.match(await page.getByRole('dialog', { name: 'calls are still refused' }).innerText(), /The team’s budget has only \$0\.49 left/);
     await picture('lead-still-refused');
@@ -214,7 +217,7 @@ test('F96_a_lead_raises_members_and_hears_when_the_team_has_nothing_left', async
 
 test('F96_the_form_of_the_link_shows_what_the_team_has_left_and_the_earlier_raise', async () => {
     await be(lead, await raiseLink(dev));
-    assert.match(await raiseForm(page, dev).innerText(), /The whole team has \$0\.49 left this month.*the earlier raise of \$5\.00/s);
+    assert.match(await raiseForm(page, dev).innerText(), /The whole team has \$0\.49 left this month.*already raised to \$7\.00/s);
 });
 
 test('F96_a_link_to_a_member_of_another_team_names_no_command', async () => {
@@ -248,4 +251,103 @@ test('F96_finance_reads_a_statement_that_rounds_like_its_printed_page_and_saves_
     await printed.close();
     const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Export CSV' }).click()]);
     assert.match(readFileSync(await download.path(), 'utf8'), /by_member.*other1@example\.com.*1\.004/);
+});
+
+/** Signs in as a terminal does, and returns the new key's label. */
+async function signInFromTerminal(user) {
+    const body = new URLSearchParams({ client_id: 'holdfast', device_name: 'mac' });
+    const grant = await (await fetch(`${cluster.edgeUrl(1)}/oauth/device_authorization`, { method: 'POST', body })).json();
+    const [, ticket] = /ticket=(\S+)/.exec(grant.verification_uri);
+    return (await user.ok('terminal/confirm', { ticket, code: grant.user_code })).label;
+}
+
+test('F102_Members_offers_an_admin_Raise_for_the_budget_that_refuses_a_person', async () => {
+    await be(admin, '#/members');
+    await picture('people-members');
+    assert.equal(await row(admin.email).getByText('Raise').count(), 0);
+    for (const [user, budget] of [[strangers[0], `Member ${strangers[0].email}`], [dev, 'Team research']]) {
+        await pressButton(page, `Raise ${user.email}`);
+        await page.getByRole('dialog', { name: `Raise “${budget}”` }).getByLabel('New limit this month').fill('10');
+        await submit('Raise');
+        assert.equal(await call(user), 200);
+    }
+});
+
+test('F102_Teams_sets_the_budget_of_the_person_and_offers_nothing_for_a_revoked_key', async () => {
+    const [, person] = strangers;
+    await acme.key('crm', '--team', 'sales');
+    assert.equal(await call({ key: (await acme.key('old-bot', '--team', 'sales')).api_key }), 200);
+    await acme.ctl('key', 'revoke', '--key', 'old-bot');
+    await acme.ctl('member', 'set', '--member', strangers[0].email, '--no-team');
+    await be(admin, '#/teams');
+    await row('old-bot').getByText('Shared key, revoked').waitFor();
+    assert.match(await row('No longer in this team').innerText(), /^other1@.*\$2\.01/s);
+    for (const [name, actions] of [['old-bot', []], ['No longer in this team', []], ['crm', ['Set budget']], [lead.email, ['Set budget']]]) {
+        assert.deepEqual(await row(name).getByRole('button').allTextContents(), actions, name);
+    }
+    for (const [limit, button] of [['8.00', 'Create budget'], ['9.00', 'Save']]) {
+        await pressButton(page, `Set budget ${person.email}`);
+        await dialog.getByLabel('Limit ($)').fill(limit);
+        await submit(button);
+        const { budgets } = await acme.ctl('budget', 'list', '--member', person.email);
+        assert.deepEqual(budgets.map((budget) => [budget.subject, budget.limit]), [[person.member, limit]]);
+    }
+    await picture('people-teams');
+});
+
+test('F102_My_keys_begins_with_steps_until_a_sign_in_and_forms_point_from_that_key_to_the_member', async () => {
+    const newcomer = await join(cluster, 'acme', 'new@example.com', 'member', ['--team', 'research']);
+    await be(newcomer, '#/my-keys');
+    assert.match(await page.locator('.card').first().locator('ol').innerText(), /Download the CA.*~\/Downloads\/holdfast-ca\.crt.*type the code/s);
+    assert.deepEqual(await card('Budgets').locator('th .name').allTextContents(), ['Personal budget', 'Your team', 'Whole organisation']);
+    await picture('people-steps');
+    const label = await signInFromTerminal(newcomer);
+    await be(newcomer, '#/my-keys');
+    assert.equal(await main.locator('h2').first().textContent(), 'Budgets');
+
+    await be(admin, '#/keys');
+    await pressButton(page, `Edit ${label}`);
+    await dialog.getByRole('link', { name: newcomer.email }).click();
+    await dialog.waitFor({ state: 'detached' });
+    await visit(page, 'Budgets');
+    await pressButton(page, 'New budget');
+    await dialog.getByLabel('Applies to').selectOption('key');
+    const warning = dialog.getByText(`choose “One member”, and enter ${newcomer.email}`);
+    await dialog.getByLabel('Which key').selectOption(`${label} (${newcomer.email})`);
+    await warning.waitFor();
+    await picture('people-rule');
+    await dialog.getByLabel('Which key').selectOption(`dev-laptop (${dev.email})`);
+    await warning.waitFor({ state: 'hidden' });
+});
+
+test('F102_API_keys_lets_a_lead_block_and_unblock_a_key_but_not_lift_the_block_of_an_admin', async () => {
+    await be(admin, '#/keys');
+    await pressButton(page, 'Block key peer-laptop');
+    await submit('Block key');
+    await be(lead, '#/keys');
+    assert.match(await row('peer-laptop').innerText(), /Blocked\s+By an admin/);
+    assert.equal(await row('peer-laptop').getByRole('button').count(), 0);
+    await pressButton(page, 'Block key dev-laptop');
+    await submit('Block key');
+    assert.equal(await call(dev), 401);
+    await picture('people-block');
+    await pressButton(page, 'Unblock dev-laptop');
+    await submit('Unblock key');
+    await until('the edge to accept the key again', async () => await call(dev) === 200);
+});
+
+test('F102_the_invitation_form_names_a_lead_and_finance_and_Invite_again_keeps_both', async () => {
+    await be(admin, '#/members');
+    await pressButton(page, 'Invite');
+    await dialog.getByLabel('E-mail address').fill('head@example.com');
+    await dialog.getByLabel('Team', { exact: true }).selectOption('sales');
+    for (const name of ['Lead:', 'Finance:']) {
+        await dialog.getByRole('checkbox', { name }).check();
+    }
+    await picture('people-invite');
+    await submit('Send invitation');
+    await pressButton(page, 'Invite again head@example.com');
+    await submit('Send invitation');
+    assert.deepEqual(await row('head@').locator('[data-title=Role] .badge').allTextContents(), ['Lead', 'Finance']);
+    await picture('people-invited');
 });

@@ -42,7 +42,7 @@ export const upToDate = (page) => page.locator('#app.loading').waitFor({ state: 
 /** Presses a button. One such as "Delete NAME" can be in its row's menu, which is then opened first. */
 export async function pressButton(place, name) {
     const named = (text) => place.getByRole('button', { name: text, exact: true });
-    const [, row] = /^(?:Rotate|Delete|Revoke|Remove) (.*)/.exec(name) ?? [];
+    const [, row] = /^(?:Block key|Rotate|Delete|Revoke|Remove) (.*)/.exec(name) ?? [];
     if (row === undefined) {
         await named(name).click();
         return;
