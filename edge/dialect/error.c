@@ -161,7 +161,10 @@ void edge_error_of_ledger(struct edge_error *e, enum ledger_outcome outcome)
 
 const char *edge_error_should_retry(const struct edge_error *e)
 {
-    return e->no_retry ? "false" : e->retry ? "true" : NULL;
+    /* Only a person can make a refused key work, but Claude Code would retry for minutes. */
+    if (e->no_retry || e->status == 401)
+        return "false";
+    return e->retry ? "true" : NULL;
 }
 
 struct edge_status_names edge_status_names(int status)

@@ -127,7 +127,6 @@ static void answer_error(struct edge_exchange *x, struct head *h)
     add(h, "www-authenticate", e->status == 401 ? "Bearer" : NULL);
     add_charge(x, h);
     add_limits(x, e->status, h);
-    edge_error_word_stop(&error, edge_config_dashboard(x->ctx->config));
     size_t n = x->request.call.dialect->error(e, body, sizeof body);
     http_reply(x->request.http, e->status, h->field, h->n, body, n);
 }

@@ -10,11 +10,14 @@
 #include "edge/serve/reply.h"
 #include "edge/stage/stage.h"
 #include "proto/admin/binding.h"
+#include "proto/base/clock.h"
 #include "proto/budget.h"
 #include "proto/http/response.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
+
+#define DAY_US INT64_C(86400000000)
 
 enum { WAIT_MS = 5000, PACE_MS = 2 /* an org gets 500 answers a second from a worker */ };
 
@@ -129,13 +132,27 @@ static void put_key(struct info *i, const struct proto_key_row *key)
     i->budgets = yyjson_mut_obj_add_arr(i->doc, i->out, "budgets");
 }
 
+/* Returns whether holdfast.sh should replace the key before it starts an agent. A new key gets a
+ * shorter margin, or a key that lasts only a day would be replaced at every start. */
+static bool ends_soon(const struct proto_key_row *key, int64_t now_us)
+{
+    const int64_t expires_in_us = key->expires_us != 0 ? key->expires_us - now_us : INT64_MAX;
+    const int64_t stops_in_us = key->stops_us != 0 ? key->stops_us - now_us : INT64_MAX;
+    if (now_us - key->created_us < DAY_US / 2)
+        return expires_in_us < DAY_US / 2;
+    return MIN(expires_in_us, stops_in_us) < DAY_US;
+}
+
 static void on_key(void *arg, const struct ledger_answer *a)
 {
     struct info *i = arg;
     union admin_row row;
     if (!has_rows(i, a))
         return;
-    put_key(i, next_row(i, a, &row) ? &row.keys : NULL);
+    const struct proto_key_row *key = next_row(i, a, &row) ? &row.keys : NULL;
+    put_key(i, key);
+    if (key != NULL && ends_soon(key, base_wall_us()))
+        yyjson_mut_obj_add_true(i->doc, i->out, "ends_soon");
     i->query.head.of = PROTO_BUDGETS_WIDER;
     ask(i, PROTO_QUERY_budgets, on_budgets);
 }

@@ -40,7 +40,6 @@ void edge_reply_error(struct edge_context *ctx, struct http_request *req,
 {
     char body[EDGE_ERROR_BODY], retry_after[16];
     struct edge_error worded = *error;
-    edge_error_word_stop(&worded, edge_config_dashboard(ctx->config));
     edge_key_advise(ctx->config, req, &worded);
     const struct http_header headers[] = {
         {"content-type", "application/json"},

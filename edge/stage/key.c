@@ -119,19 +119,32 @@ void edge_key_tell_stop(const struct edge_config *config, struct http_request *r
     http_request_note_field(req, config->fields.key_stops, proto_timestamp(stops_us).text);
 }
 
+static bool sign_in_helps(const struct edge_error *error)
+{
+    if (error->status != 401 || error->code == NULL)
+        return false;
+    const struct proto_stop_words *stop = proto_key_stop_words(error->stop);
+    if (stop != NULL)
+        return stop->signs_in;
+    return strcmp(error->code, "invalid_api_key") == 0 || strcmp(error->code, "key_expired") == 0 ||
+           strcmp(error->code, "key_revoked") == 0;
+}
+
 void edge_key_advise(const struct edge_config *config, struct http_request *req,
                      struct edge_error *error)
 {
-    if (error->status != 401 || !config->people.terminal_sign_in || error->code == NULL)
+    edge_error_word_stop(error, edge_config_dashboard(config));
+    if (!config->people.terminal_sign_in || !sign_in_helps(error))
         return;
-    const bool needs_new_key = strcmp(error->code, "invalid_api_key") == 0 ||
-                               strcmp(error->code, "key_expired") == 0 ||
-                               strcmp(error->code, "key_revoked") == 0;
     struct edge_request r = {.config = config, .http = req};
     struct edge_error ignored;
-    if (!needs_new_key || (edge_key_read(&r, &ignored) && r.is_child))
+    const bool has_key = edge_key_read(&r, &ignored);
+    if (r.is_child)
         return;
-    error->no_retry = true;
+    if (has_key)
+        edge_error_add(error, " An agent that holdfast.sh has started keeps its old key: leave the "
+                              "agent, and run 'sh ~/holdfast.sh claude --continue' or "
+                              "'sh ~/holdfast.sh codex resume --last'.");
     edge_error_add(error,
                    " To get a personal key, sign in with 'sh ~/holdfast.sh login'. That script is "
                    "at %s/holdfast.sh",

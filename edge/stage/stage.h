@@ -74,7 +74,7 @@ void edge_key_tell_stop(const struct edge_config *config, struct http_request *r
                         int64_t stops_us);
 /* The same for the text of a key; NULL: there is none. */
 bool edge_key_parse(const char *key, struct edge_request *r, struct edge_error *error);
-/* If a sign-in from a terminal would end this refusal, adds how to sign in, and forbids a retry. A
+/* Says why a key is stopped. If a sign-in from a terminal would end the refusal, adds the steps. A
  * child key gets no such advice, because its agent must not look for a key without a cap. */
 void edge_key_advise(const struct edge_config *config, struct http_request *req,
                      struct edge_error *error);

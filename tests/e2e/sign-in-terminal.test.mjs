@@ -241,12 +241,28 @@ test('F97_the_page_survives_each_way_of_signing_in', async (t) => {
     }
 });
 
-test('F97_an_edge_without_the_setting_answers_as_before', async () => {
+test('F102 a 401 stops retries, and advises a restart only if a sign-in helps', async () => {
+    const ida = await member('ida');
+    const { api_key: key } = await ida.ok('key/create', { label: 'stays-behind' });
+    await acme.ctl('team', 'create', '--name', 'elsewhere');
+    await acme.ctl('member', 'set', '--member', ida.email, '--team', 'elsewhere');
+    const moved = await call(key);
+    assertAdvice(moved, 'key_stopped');
+    assert.match(errorOf(moved).message, /in another team.*holdfast.sh claude --continue/);
+    for (const [code, ...change] of [['key_stopped', '--role', 'viewer'], ['key_blocked', '--blocked', 'yes']]) {
+        await acme.ctl('member', 'set', '--member', ida.email, ...change);
+        const refused = await call(key);
+        assert.deepEqual([errorOf(refused).code, refused.headers['x-should-retry']], [code, 'false']);
+        assert.doesNotMatch(errorOf(refused).message, /holdfast\.sh/);
+    }
+});
+
+test('F97_an_edge_without_the_setting_offers_no_sign_in', async () => {
     await givePeople(3, '');
     assert.equal((await fetch(cluster.edgeUrl(3) + DISCOVERY)).status, 404);
     assert.equal((await poll(await start())).status, 404);
     const refused = await call('none', 3);
-    assert.deepEqual([errorOf(refused).message, refused.headers['x-should-retry']], ['Incorrect API key provided: keys look like sk-hf-....', undefined]);
+    assert.deepEqual([errorOf(refused).message, refused.headers['x-should-retry']], ['Incorrect API key provided: keys look like sk-hf-....', 'false']);
     await givePeople(3, 'terminal_sign_in = true');
 });
 
@@ -266,6 +282,12 @@ test('F97_a_grant_ends_after_ten_minutes, and its key after the days of the orga
     assert.equal((await poll(used)).error, 'expired_token');
     assert.equal((await confirm(gil, unused)).code, 'grant_expired');
     assert.equal((await call(used.key)).status, 200);
+
+    const endsSoon = async () => (await (await fetch(`${cluster.edgeUrl(1)}/v1/key`, { headers: { authorization: `Bearer ${used.key}` } })).json()).ends_soon;
+    shim.clock(0.9 * DAY_S * 1000);
+    assert.equal(await endsSoon(), undefined);
+    shim.clock(1.25 * DAY_S * 1000);
+    assert.equal(await endsSoon(), true);
 
     shim.clock(2 * DAY_S * 1000);
     assertAdvice(await call(used.key), 'key_expired');

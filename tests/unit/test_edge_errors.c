@@ -68,15 +68,15 @@ static const struct refusal {
     const char *message;
 } refusals[] = {
     {PROTO_UNAUTHENTICATED, 401, "authentication_error", "invalid_api_key", "authentication_error",
-     EDGE_CEILING_none, NULL, 0, "The API key is not known."},
+     EDGE_CEILING_none, "false", 0, "The API key is not known."},
     {PROTO_KEY_REVOKED, 401, "authentication_error", "key_revoked", "authentication_error",
-     EDGE_CEILING_none, NULL, 0, "The key was revoked."},
+     EDGE_CEILING_none, "false", 0, "The key was revoked."},
     {PROTO_KEY_EXPIRED, 401, "authentication_error", "key_expired", "authentication_error",
-     EDGE_CEILING_none, NULL, 0, "The key has expired."},
+     EDGE_CEILING_none, "false", 0, "The key has expired."},
     {PROTO_KEY_BLOCKED, 401, "authentication_error", "key_blocked", "authentication_error",
-     EDGE_CEILING_none, NULL, 0, "The key is blocked."},
+     EDGE_CEILING_none, "false", 0, "The key is blocked."},
     {PROTO_KEY_STOPPED, 401, "authentication_error", "key_stopped", "authentication_error",
-     EDGE_CEILING_none, NULL, 0,
+     EDGE_CEILING_none, "false", 0,
      "This personal key is stopped: its member is a viewer, is in another team, or must sign in "
      "with SSO again. The dashboard's page My keys says what to do."},
     {PROTO_INSUFFICIENT_CREDIT, 402, "insufficient_credit", "insufficient_credit", "billing_error",
