@@ -105,7 +105,7 @@ test('F47_status_begins_with_whether_something_needs_attention', async () => {
     await first.ctl('org', 'pause');
     assert.notEqual((await first.call()).status, 200);
     await begins('Every call of the last minute was refused or failed');
-    assert.match(await screen('status'), /^all_well +yes$/m);
+    assert.match(await screen('status --details'), /^all_well +yes$/m);
     assert.match(await screen('status', { HOLDFAST_PLAIN: '1' }), /^cluster /);
     await first.ctl('org', 'resume');
     assert.equal((await first.call()).status, 200);
@@ -118,8 +118,19 @@ test('F47_status_begins_with_whether_something_needs_attention', async () => {
     assert.match(shown, /^(One thing needs attention\.\s+attention +)?The provider openai refused the gateway's key/);
 
     await first.started.at(-1).end();
-    assert.match(await screen('status'), /^The ledger needs attention: .*\n\nattention +\S/);
+    assert.match(await screen('status'), /^The ledger needs attention: .*\n\nattention +\S[^]*\nquorum +no\n[^]*\n1 .* unreachable/);
     await first.run();
+});
+
+test('F102 status shows a terminal the spend, the providers and the backup, and Raft only on request', async () => {
+    await first.ctl('price', 'set', 'gpt-costly', '--per-request', '0.25');
+    await until('the price', async () => (await first.call('gpt-costly')).headers.get('x-holdfast-request-cost') === '0.25');
+    const shown = await until('the spend and the report of the edge', async () => /^spend +\$0\.25 this month\nproviders [^]*/m.exec(await screen('status'))?.[0]);
+    assert.deepEqual(shown.match(/^\w+/gm).filter((label) => !['last_backup', 'audited'].includes(label)), ['spend', 'providers', 'backup', 'bill', 'edges', 'ledger']);
+    for (const option of ['--details', '--strict', '--history']) {
+        assert.match(await screen(`status ${option}`), /^term +\d[^]*^1 .* leader +ok/m, option);
+    }
+    assert.doesNotMatch(await screen('status', { HOLDFAST_PLAIN: '1' }), /^(spend|ledger) /m);
 });
 
 test('F47_one_company_reads_of_credit_only_after_a_deposit', async () => {

@@ -15,6 +15,7 @@
 #include "tools/ctl/courier.h"
 #include "tools/ctl/setup/renewal.h"
 #include "tools/ctl/terminal/answer.h"
+#include "tools/ctl/terminal/status.h"
 #include "tools/ctl/terminal/value.h"
 
 #include <errno.h>
@@ -312,8 +313,12 @@ static int status(void *ctx, const struct args *a)
         out_text(c, c->out, "expiry", expiry.text);
     ctl_refused_edges_out(c, nodes);
     ctl_attention_out(c, leader, &attention);
-    if (terminal_is_used(c))
+    if (terminal_is_used(c)) {
         ctl_attention_sum_up(c, leader, well, &attention);
+        if (leader && courier.state != 0)
+            terminal_status_add_spend(c);
+        terminal_status_arrange(c, strict || args_given(a, "history") || args_given(a, "details"));
+    }
     attention_close(&attention);
     if (!leader)
         return CTL_UNAVAILABLE;
@@ -328,6 +333,7 @@ static const struct args_option options[] = {
     {"check", .help = "end with status 4 if anything needs attention"},
     {"history",
      .help = "end with status 4 if a node is down, fetches, or has the only copy of entries"},
+    {"details", .help = "on a terminal, show the nodes and Raft's state even if all is well"},
     {0}};
 const struct args_command cmd_status = {
     .name = "status",
@@ -335,6 +341,8 @@ const struct args_command cmd_status = {
     .run = status,
     .options = options,
     .notes =
+        "A terminal also shows this month's spend. It shows the nodes and Raft's state only if the "
+        "ledger has trouble, or with --details, --strict or --history.\n\n"
         "States: ok; behind; stuck (it lacks entries and stores none); cut_off (it answers, but "
         "does not follow the leader); unreachable; seeding; needs_seed; joining; disputed; "
         "diverged; leaderless; outside (in cluster.conf, but not in the cluster); disk_short; "
