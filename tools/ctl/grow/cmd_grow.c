@@ -478,6 +478,9 @@ static void report_steps(struct grow *g)
         {may_replace && !shares, "A machine that has joined needs no folder"},
         {by_hand, "Delete all copies of the folders"},
         {!by_hand && !g->edge.exposed, HANDOVER_STEP_TRUST},
+        {!only_moves && !has_own_certificate(g),
+         "Give laptops one name for all edges, or each depends on one machine. See "
+         "docs/operate/three-machines.md"},
         {!shares, reminder.text},
         {has_own_certificate(g), "All edges serve your certificate, so point its name at them. "
                                  "After each renewal, repeat 'holdfastctl expose' on each machine"},
