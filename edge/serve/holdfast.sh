@@ -24,7 +24,8 @@ usage: sh holdfast.sh login | logout | key | budget
   logout   revokes that key, and deletes it
   key      prints it, for an agent's key command
   budget   prints what you have left to spend
-  COMMAND  runs claude, codex or another program with your key
+  COMMAND  runs claude, codex or another program with your key. On a terminal,
+           it signs you in first if that key is missing, has ended or ends soon
 
 With --budget, the command gets a key of its own that can spend only that much:
   --expires TIME  when that key ends at the latest (default: 12h)
@@ -92,12 +93,15 @@ quoted() {
     printf '"%s"' "$(printf '%s' "$1" | LC_ALL=C tr -d '[:cntrl:]' | LC_ALL=C sed 's/["\\]/\\&/g')"
 }
 
+is_edge_local() {
+    case ${hf_url#*://}/ in localhost[:/]* | 127.0.0.1[:/]* | '[::1]'*) return 0 ;; esac
+    return 1
+}
+
 # curl_config [OPTION VALUE]...
 curl_config() {
     [ -z "$hf_bundle" ] || set -- "$@" cacert "$hf_bundle"
-    case ${hf_url#*://}/ in
-    localhost[:/]* | 127.0.0.1[:/]* | '[::1]'*) set -- "$@" noproxy '*' ;;
-    esac
+    ! is_edge_local || set -- "$@" noproxy '*'
     while [ $# -gt 0 ]; do
         printf '%s = %s\n' "$1" "$(quoted "$2")"
         shift 2
@@ -173,7 +177,15 @@ find_address() {
     esac
 }
 
-stored_address() { [ ! -f "$hf_key_file" ] || sed -n 1p "$hf_key_file"; }
+# Prints a range of the key file's words, one on each line. An editor may have added white space.
+stored_words() {
+    [ -f "$hf_key_file" ] || return 0
+    LC_ALL=C tr '[:space:]' '\n' <"$hf_key_file" | grep . | sed -n "$1p"
+}
+
+stored_address() { stored_words 1; }
+stored_key() { [ "$(stored_address)" != "$hf_url" ] || stored_words 2; }
+given_key() { printf '%s' "$HOLDFAST_API_KEY" | tr -d '[:space:]'; }
 
 is_inside_run() {
     case $HOLDFAST_API_KEY in sk-hf-*-child_*) return 0 ;; esac
@@ -182,10 +194,10 @@ is_inside_run() {
 
 # Sets hf_key. The stored key would bypass the budget of a run, and is for its own edge only.
 find_key() {
-    hf_key=$(printf '%s' "$HOLDFAST_API_KEY" | tr -d '[:space:]')
+    hf_key=$(given_key)
     [ -z "$hf_key" ] || return 0
     ! is_inside_run || fail "this is inside a capped run, but \$HOLDFAST_API_KEY lacks its key"
-    [ "$(stored_address)" != "$hf_url" ] || hf_key=$(sed -n 2p "$hf_key_file")
+    hf_key=$(stored_key)
     [ -n "$hf_key" ] || fail "you are not signed in at $hf_url. Run: sh $hf_script login"
 }
 
@@ -201,7 +213,7 @@ store_key() {
         printf '%s\n' "$hf_url" "$hf_key"
         case $(stored_address) in
         '') ;;
-        "$hf_url") sed -n 2,10p "$hf_key_file" ;;
+        "$hf_url") stored_words 2,10 ;;
         *) say "this replaces your key for $(stored_address); revoke it in that dashboard" ;;
         esac
     } | store "$hf_key_file"
@@ -228,7 +240,6 @@ await_confirmation() {
 }
 
 sign_in() {
-    write_bundle
     if ! send POST /oauth/device_authorization data client_id=holdfast \
         data-urlencode "device_name=$(uname -n)"; then
         [ "$hf_status" = 404 ] || fail "$(cause)"
@@ -251,7 +262,7 @@ sign_out() {
     hf_url=$(stored_address) hf_refused=''
     if [ -n "$hf_url" ]; then
         write_bundle
-        hf_keys=$(sed 1d "$hf_key_file") || exit
+        hf_keys=$(stored_words '2,$')
         for hf_key in $hf_keys; do
             send POST /oauth/revoke data-urlencode "token=$hf_key" && continue
             [ "$(text_field error)" = unsupported_token_type ] ||
@@ -277,6 +288,57 @@ print_budget() {
     send GET /v1/key header "Authorization: Bearer $hf_key" || fail "$(cause)"
     hf_summary=$(text_field summary)
     printf '%s\n' "${hf_summary:-The edge names no budget for this key.}"
+}
+
+# ---- the key at the start of a command ----
+
+# A sign-in waits for a person, and replaces only the stored key.
+may_sign_in() {
+    [ -t 0 ] && [ -t 1 ] && [ -t 2 ] && [ -z "$(given_key)" ] && ! is_inside_run
+}
+
+# Succeeds if a new key ends the last refusal. That is never so after a block. For a stopped key it
+# depends on the cause, which the edge knows.
+needs_new_key() {
+    case $(text_field code):$hf_body in
+    invalid_api_key:* | key_expired:* | key_revoked:*) return 0 ;;
+    key_stopped:*'holdfast.sh login'*) return 0 ;;
+    esac
+    return 1
+}
+
+replace_refused_key() {
+    [ -z "$(given_key)" ] || say "the edge refuses the key in \$HOLDFAST_API_KEY"
+    if ! may_sign_in || ! needs_new_key; then
+        fail "$(cause)"
+    fi
+    say 'your key no longer works, so sign in again'
+    sign_in
+}
+
+# The present key still works, so the command starts even if the sign-in fails.
+replace_ending_key() {
+    if may_sign_in; then
+        say 'your key ends within a day, so sign in again. Ctrl-C skips that'
+        trap : INT
+        (sign_in) || say 'the command starts with your present key'
+        trap 'exit 130' INT
+        find_key
+    elif [ -z "$(given_key)" ]; then
+        say "your key ends within a day. Run: sh $hf_script login"
+    fi
+}
+
+# An agent keeps the key with which it starts. If the ledger gives no answer, the key counts as good.
+check_key() {
+    if [ -z "$hf_key" ]; then
+        [ -z "$(stored_address)" ] || say "a sign-in replaces your key for $(stored_address)"
+        sign_in
+    elif ask GET /v1/key; then
+        case $hf_body in *'"ends_soon":true'*) replace_ending_key ;; esac
+    elif [ "$hf_status" = 401 ]; then
+        replace_refused_key
+    fi
 }
 
 # ---- the key of a capped run ----
@@ -379,8 +441,10 @@ prepare_claude_code() {
         unset "CLAUDE_CODE_USE_$hf_cloud"
         hf_bypass="$hf_bypass|^CLAUDE_CODE_USE_$hf_cloud=(1|true|yes|on)"
     done
-    # Only a gateway session shows the budget.
-    export CLAUDE_CODE_USE_GATEWAY="${CLAUDE_CODE_USE_GATEWAY-1}"
+    # Only a gateway session shows the budget, but it refuses plain HTTP to another machine.
+    if [ "${hf_url%%:*}" = https ] || is_edge_local; then
+        export CLAUDE_CODE_USE_GATEWAY="${CLAUDE_CODE_USE_GATEWAY-1}"
+    fi
     # Background sessions belong to a server that outlives a run.
     [ -z "$hf_run_key" ] || export CLAUDE_CODE_DISABLE_AGENT_VIEW=1
 
@@ -472,14 +536,15 @@ check_address() {
 run_command() {
     hf_failure=125
     [ -z "$hf_budget" ] || [ "${1##*/}" != codex ] || check_codex "$@"
-    find_key
+    if may_sign_in; then
+        hf_key=$(stored_key)
+    else
+        find_key
+    fi
     write_bundle
     check_address
-    if [ -n "$hf_budget" ]; then
-        make_child "$1"
-    elif ! ask GET /v1/key && [ "$hf_status" = 401 ]; then
-        fail "$(cause)"
-    fi
+    check_key
+    [ -z "$hf_budget" ] || make_child "$1"
     # The terminal sends Ctrl-C to the command, too, and the command decides whether it ends.
     trap : INT QUIT
     (
@@ -529,7 +594,10 @@ main() {
     esac
     find_address
     case $1 in
-    login) sign_in ;;
+    login)
+        write_bundle
+        sign_in
+        ;;
     logout) sign_out ;;
     key) print_key ;;
     budget) print_budget ;;

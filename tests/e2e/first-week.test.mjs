@@ -10,7 +10,7 @@ import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { makeAuthority } from './lib/authority.mjs';
 import { ADMIN_KEY } from './lib/bill.mjs';
-import { confirmSignIn } from './lib/laptop.mjs';
+import { confirmSignIn, withTerminal } from './lib/laptop.mjs';
 import { linesUnder } from './lib/manual.mjs';
 import { assertShows, checkpointed, type } from './lib/pages.mjs';
 import { secretOf, signedIn, stranger } from './lib/people.mjs';
@@ -83,7 +83,7 @@ test('F49_the_first_week_as_written', async (t) => {
 
     writeFileSync(join(m.home, 'claude'), CLAUDE, { mode: 0o755 });
     const onLaptop = (script) => `export HOME=$PWD PATH=$PWD:$PATH NO_PROXY='*'; unset CURL_CA_BUNDLE SSL_CERT_DIR
-        export SSL_CERT_FILE=~/holdfast-ca.crt\n{ ${script}; } 2>&1 | tee screen`;
+        export SSL_CERT_FILE=~/holdfast-ca.crt\n${withTerminal(script)} | tee screen | tr -d '\\r'`;
     const [screen] = await Promise.all([step(/developer/, onLaptop), confirmSignIn(ann, () => readFileSync(join(m.home, 'screen'), 'utf8'))]);
     assert.match(screen, /hold fast[^]*hold fast[^]*spent \$0\.0*[1-9]\d* of \$5\.00; calls: 1,/);
     m.key = (await m.shell('sh holdfast.sh key', { HOME: m.home })).trim();

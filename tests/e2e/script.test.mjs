@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { after } from 'node:test';
-import { confirmSignIn } from './lib/laptop.mjs';
+import { confirmSignIn, withTerminal } from './lib/laptop.mjs';
 import { linesUnder } from './lib/manual.mjs';
 import { join as invite, startWithPeople } from './lib/people.mjs';
 import { program, temporary } from './lib/place.mjs';
@@ -44,9 +44,11 @@ class Laptop {
         }
     }
 
-    static async signedIn(t) {
-        const laptop = new Laptop(t);
-        laptop.key = (await ann.ok('key/create', { label: t.name.slice(0, 60), expires: '30d' })).api_key;
+    static async signedIn(t, { expires = '30d', shell } = {}) {
+        const laptop = new Laptop(t, shell);
+        const made = await ann.ok('key/create', { label: t.name.slice(0, 60), expires });
+        t.after(() => ann.send('key/revoke', { key: made.key })); // A member has only so many keys.
+        Object.assign(laptop, { key: made.api_key, keyId: String(made.key) });
         laptop.write('holdfast.sh', script);
         laptop.write('.holdfast/key', `${url}\n${laptop.key}\n`);
         copyFileSync(ca, laptop.file('.holdfast/ca.crt'));
@@ -66,7 +68,7 @@ class Laptop {
         writeFileSync(this.file(name), text, { mode: 0o755 });
     }
 
-    /** Runs the lines in a new terminal. */
+    /** Runs the lines in a new shell, without a terminal. */
     type(lines) {
         const path = [this.file('bin'), dirname(program('holdfast-run')), process.env.PATH].join(':');
         const env = { ...UNSET, HOME: this.home, TMPDIR: this.file('tmp'), PATH: path, HOLDFAST_CTL_CONF: 'none' };
@@ -78,7 +80,7 @@ class Laptop {
         this.write('screen', '');
         await Promise.all([this.type(`exec >screen 2>&1\n${lines}`), confirmSignIn(ann, () => this.read('screen'))]);
         this.key = (await this.type(`${SCRIPT} key`)).stdout.trim();
-        return this.read('screen');
+        return this.read('screen').replaceAll('\r', '');
     }
 }
 
@@ -88,8 +90,8 @@ for (const shell of ['dash', 'busybox sh', 'zsh', 'bash --posix']) {
         const laptop = new Laptop(t, shell);
         copyFileSync(ca, laptop.file('holdfast-ca.crt'));
         const lines = ['With a private CA', 'Sign in and start an agent'].flatMap((heading) => linesUnder('clients/script.md', heading));
-        assert.equal(lines.length, 4);
-        assert.match(await laptop.signIn(`EDGE=${url}\n${lines.join('\n')}`), /signed in as ann@example.com, in acme\.\nserved\n$/);
+        assert.equal(lines.length, 3);
+        assert.match(await laptop.signIn(withTerminal(`EDGE=${url}\n${lines.join('\n')}`)), /signed in as ann@example.com, in acme\.\nserved\n$/);
         assert.deepEqual(['.holdfast', '.holdfast/key'].map((file) => statSync(laptop.file(file)).mode & 0o777), [0o700, 0o600]);
         assert.match((await laptop.type(`${SCRIPT} budget`)).stdout, /^\$\d+\.00 of \$50\.00 left/);
 
@@ -111,7 +113,41 @@ for (const shell of ['dash', 'busybox sh', 'zsh', 'bash --posix']) {
         assert.deepEqual([await statusOf(laptop.key), existsSync(laptop.file('.holdfast/key')), readdirSync(laptop.file('tmp'))], [401, false, []]);
         assert.doesNotMatch(laptop.read('arguments'), /sk-hf-|device_code|Idempotency/);
     });
+
+    test(`F102 the script under ${name} keeps a key in its last day after Ctrl-C`, { skip: !pathOf(name) && `${name} is not installed` }, async (t) => {
+        const laptop = await Laptop.signedIn(t, { expires: '2h', shell });
+        const dialogue = JSON.stringify([['type the code', '\x03']]);
+        const { json } = await laptop.type(`python3 ${import.meta.dirname}/lib/terminal.py '${dialogue}' bin/sh holdfast.sh claude`);
+        assert.match(json.shown, /starts with your present key\nserved\n$/);
+    });
 }
+
+test('F102 the script signs in on a terminal in the last day of a key, and after its end', async (t) => {
+    const ending = await Laptop.signedIn(t, { expires: '2h' }), earlier = ending.key;
+    for (const redirection of ['</dev/null', '| cat']) {
+        assert.match((await ending.type(withTerminal(`${SCRIPT} claude ${redirection}`))).stdout, /^holdfast: .* within a day\. Run: .*\s+served\s+$/);
+    }
+    assert.equal((await ending.type(withTerminal(`${SCRIPT} key; HOLDFAST_API_KEY=${earlier} ${SCRIPT} claude`))).stdout, `${earlier}\r\nserved\r\n`);
+
+    const revoked = await Laptop.signedIn(t);
+    await ann.ok('key/revoke', { key: revoked.keyId });
+    const [renewed, capped] = await Promise.all([
+        ending.signIn(withTerminal(`${SCRIPT} printenv ANTHROPIC_AUTH_TOKEN`)), revoked.signIn(withTerminal(`${SCRIPT} --budget 1 claude`))]);
+    assert.ok(ending.key !== earlier && renewed.endsWith(`${ending.key}\n`), renewed);
+    assert.equal(await statusOf(earlier), 200, 'a running agent goes on');
+    assert.match(capped, /no longer works[^]*\nserved\n/);
+});
+
+test('F102 the script starts no sign-in for a new key of one day, or where none would help', async (t) => {
+    const laptop = await Laptop.signedIn(t, { expires: '1d' });
+    const screen = async (variables = '') => (await laptop.type(withTerminal(`${variables} ${SCRIPT} claude`))).stdout;
+    assert.equal(await screen(), 'served\r\n');
+    assert.match(await screen('HOLDFAST_API_KEY=wrong'), /refuses the key in \$HOLDFAST_API_KEY/);
+    assert.match(await screen('HOLDFAST_RUN=run-1'), /inside a capped run/);
+    assert.match(await screen('HOLDFAST_URL=https://127.0.0.1:9'), /no answer from/);
+    await acme.ctl('key', 'set', '--key', laptop.keyId, '--blocked', 'yes');
+    assert.match(await screen(), /^holdfast: .*blocked.*\s+$/);
+});
 
 test('F97_an_earlier_key_works_until_logout', async (t) => {
     const laptop = await Laptop.signedIn(t), earlier = laptop.key;
@@ -174,6 +210,12 @@ for (const [name, launcher] of Object.entries(LAUNCHERS)) {
             assert.match(stderr, cause);
             assert.equal(status, 125);
         }
+    });
+
+    test(`F102 ${name} drops white space in the key file`, async (t) => {
+        const laptop = await Laptop.signedIn(t);
+        laptop.write('.holdfast/key', `\r\n ${url} \r\n\t${laptop.key} \r\n`);
+        assert.equal((await laptop.type(`HOLDFAST_URL=${url} ${launcher} --budget 1 -- claude`)).stdout, 'served\n');
     });
 
     test(`F97_${name}_says_before_the_start_that_codex_would_escape`, async (t) => {

@@ -28,13 +28,15 @@ static char *read_stored(const char *name, size_t max)
 
 static bool take_lines(struct run *r, char *text)
 {
-    const char *url = strsep(&text, "\n");
-    const char *key = strsep(&text, "\n");
-    if (r->url_given && strcmp(r->url, url) != 0) {
+    static const char white_space[] = " \t\n";
+    char *rest = NULL;
+    const char *url = strtok_r(text, white_space, &rest);
+    const char *key = strtok_r(NULL, white_space, &rest);
+    if (url != NULL && r->url_given && strcmp(r->url, url) != 0) {
         warnx(RUN_STORED_KEY " is not used, because it is for another address than %s", r->url);
         return false;
     }
-    if (key == NULL || key[0] == '\0' || !run_address_set(r, url)) {
+    if (url == NULL || key == NULL || !run_address_set(r, url)) {
         warnx(RUN_STORED_KEY " lacks an address or a key: sign in again");
         return false;
     }

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The real agents must use a run's key, although their settings or their background server have another one.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream';
 import test, { after } from 'node:test';
 import { linesUnder } from '../lib/manual.mjs';
 import { program, temporary } from '../lib/place.mjs';
@@ -107,6 +110,15 @@ for (const [name, launcher] of Object.entries(LAUNCHERS)) {
             .some((row) => row.env === name && row.cost === spent));
     });
 }
+
+test('F102 the script starts Claude Code at an edge with plain HTTP that is not localhost', { skip }, async (t) => {
+    const front = createServer((client) => pipeline(client, connect(new URL(url).port, '127.0.0.1'), client, () => {})).listen(0, '127.0.0.2');
+    await once(front, 'listening');
+    t.after(() => front.close());
+    const { stdout } = await new Laptop(t).type(`sh ~/holdfast.sh printenv CLAUDE_CODE_USE_GATEWAY
+        HOLDFAST_URL=http://127.0.0.2:${front.address().port} HOLDFAST_API_KEY=${key} sh ~/holdfast.sh --budget 5 claude -p hello`);
+    assert.match(stdout, new RegExp(`^1\n[^]*${DONE}`));
+});
 
 test('F97_the_lines_of_setup_give_codex_a_provider_that_a_run_can_cap', { skip }, async (t) => {
     const { shown } = await onTerminal('holdfastctl', ['setup', '--dir', machine.dir], { env: machine.env });
