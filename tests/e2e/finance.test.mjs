@@ -68,7 +68,7 @@ test('F70_will_we_pass_the_budget', async () => {
 
     await walk();
     assert.deepEqual(await page.locator('.figures dt').allTextContents(), ['Left to spend', 'Spent', 'Forecast', 'Failed', 'Refused']);
-    assert.deepEqual((await page.locator('main h2').allTextContents()).slice(1, 4), ['Budgets at risk', 'Top keys', 'Spend by team']);
+    assert.deepEqual((await page.locator('main h2').allTextContents()).slice(0, 4), ['Spend by team', 'Most refused keys', 'Budgets at risk', 'Top keys']);
     const [shown, over, limit] = await amounts(page.locator('.figure', { hasText: 'Forecast' }));
     assert.ok(Math.abs(shown / 1e9 - forecast) < 0.03); // it falls while no call comes
     assert.deepEqual([over, limit], [shown - 55e9, 55e9]);
@@ -84,6 +84,12 @@ test('F70_will_we_pass_the_budget', async () => {
     assert.match(await row('Whole organisation').innerText(), note);
     assert.match(await row('Each customer').innerText(), /Alder Health: [^]*At risk/);
     await look('budgets');
+});
+
+test('F102_the_overview_compares_the_spend_with_the_same_part_of_last_month', async () => {
+    const { change_percent: change } = await acme.ctl('usage', 'compare', '--period', 'month');
+    await walk(link(`${change < 0 ? '−' : '+'}${Math.round(Math.abs(change))}% from this time last month`));
+    await titled(page, 'What changed');
 });
 
 test('F70_the_form_switches_the_alert_on_a_forecast_on', async () => {

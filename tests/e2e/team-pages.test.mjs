@@ -220,6 +220,12 @@ test('F96_the_form_of_the_link_shows_what_the_team_has_left_and_the_earlier_rais
     assert.match(await raiseForm(page, dev).innerText(), /The whole team has \$0\.49 left this month.*already raised to \$7\.00/s);
 });
 
+test('F102_the_dashboard_opens_the_overview_for_a_lead', async () => {
+    await be(lead, '#/');
+    assert.equal(await page.locator('h1').textContent(), 'Overview');
+    assert.deepEqual(await page.locator('.menu > a').allTextContents(), ['Overview', 'Keys', 'Usage', 'People', 'Models']);
+});
+
 test('F96_a_link_to_a_member_of_another_team_names_no_command', async () => {
     await be(lead, '#/');
     await page.goto(`${url}/#/members?member=${strangers[0].member}`);

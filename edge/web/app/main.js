@@ -42,14 +42,14 @@ function pageFor(me, name) {
     return mayOpen(me, page) ? page : FORBIDDEN;
 }
 
-/** The operator of one organisation has nothing to choose. Who can make keys but manages nothing has come for a key. */
+/** The operator of one organisation has nothing to choose. Who can make keys but manages nothing has come for a key, except a lead. */
 async function homeOf(me) {
     if (me.role === 'operator') {
         const { orgs, next } = await get('org/list', NO_ORG);
         const living = orgs.filter((org) => !org.deleted);
         return living.length === 1 && !next ? `#/overview?org=${living[0].org}` : '#/overview';
     }
-    return canOf(me)('keys') && !canOf(me)('manage') && '#/my-keys';
+    return canOf(me)('keys') && !canOf(me)('manage') && !me.lead && '#/my-keys';
 }
 
 async function goHome(me) {

@@ -53,11 +53,11 @@ const never = () => false;
 /** An entry opens its first page. @type {Entry[]} */
 const MENU = [
     { title: 'Overview', icon: 'overview', pages: [
-        { name: 'overview', title: 'Overview', render: overviewPage, filtered: true },
+        { name: 'overview', title: 'Overview', render: overviewPage, lead: 1, filtered: true },
         { name: 'try', title: 'Try a call', render: tryPage, needs: ['keys'], when: never },
     ] },
     { title: 'Usage', icon: 'usage', pages: [
-        { name: 'usage', title: 'Usage', render: withNameFilters(usagePage), developer: 2, byMember: true, byTeam: true, filtered: true },
+        { name: 'usage', title: 'Usage', render: withNameFilters(usagePage), developer: 3, byMember: true, byTeam: true, filtered: true },
         { name: 'calls', title: 'Calls', render: withNameFilters(callsPage), byMember: true, byTeam: true, filtered: true },
         { name: 'customers', title: 'Customers', render: customersPage, when: hasCustomers, filtered: true },
         { name: 'billing', title: 'Billing', render: billingPage, when: (org, me) => seesAll(me) && isBilled(org) },
@@ -71,15 +71,15 @@ const MENU = [
     ] },
     { title: 'Keys', icon: 'keys', pages: [
         { name: 'keys', title: 'API keys', render: keysPage, filtered: true },
-        { name: 'my-keys', title: 'My keys', render: myKeysPage, needs: ['account'], developer: 1 },
+        { name: 'my-keys', title: 'My keys', render: myKeysPage, needs: ['account'], developer: 2 },
         { name: 'access', title: 'Admin tokens', render: accessPage, needs: ['access'] },
     ] },
     { title: 'People', icon: 'members', pages: [
-        { name: 'members', title: 'Members', render: membersPage, lead: 3, byTeam: true, filtered: true },
+        { name: 'members', title: 'Members', render: membersPage, lead: 4, byTeam: true, filtered: true },
         { name: 'teams', title: 'Teams', render: teamsPage, filtered: true },
     ] },
     { title: 'Models', icon: 'models', pages: [
-        { name: 'models', title: 'Models and prices', render: modelsPage, developer: 4 },
+        { name: 'models', title: 'Models and prices', render: modelsPage, developer: 5 },
         { name: 'providers', title: 'Providers', render: providersPage, installation: true },
         { name: 'guardrails', title: 'Guardrails', render: guardrailsPage },
     ] },

@@ -50,7 +50,7 @@ export const usage = (period, query) => getAll('usage', { ...period.range, parti
 export const totalOf = (rows) => Object.fromEntries(['spent_nanos', 'calls', 'refused', 'errors', 'input_tokens', 'output_tokens']
     .map((name) => [name, sum(rows, (row) => row[name])]));
 
-async function missingCalls(range) {
+export async function missingCalls(range) {
     const isBefore = (a, b) => !a || !b || Date.parse(a) < Date.parse(b);
     const gaps = (await get('gaps')).gaps.filter((gap) => isBefore(gap.since, range.until) && isBefore(range.since, gap.until));
     const until = gaps.at(-1)?.until;

@@ -3,8 +3,8 @@
 import { get, numbered } from '../api.js';
 import { count, day, dollars, minute, money, percent, zone } from '../format.js';
 import { periodOf } from '../period.js';
-import { DIMENSIONS, csvButton, filterChips, filtersOf, gapBanner, markTwins, nameLink, nameOf as reportName } from '../report.js';
-import { linkHere } from '../route.js';
+import { DIMENSIONS, csvButton, filterChips, filtersOf, markTwins, missingCalls, nameLink, nameOf as reportName } from '../report.js';
+import { link, linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { badge, banner, card, empty, figure, heading, muted, named, picker, table } from '../ui/parts.js';
 
@@ -55,6 +55,16 @@ async function withKeyNames(changes) {
     return changes.map((row) => (row.by === 'key' ? { ...row, name: names.get(row.number) ?? row.name } : row));
 }
 
+/** A line for the Overview. There is none if the same part of last month had no spend, or if the reports lack calls. */
+export async function againstLastMonth() {
+    const answer = await get('usage/compare', { period: 'month', by: 'team', top: 1, partial: true });
+    if (answer.change_percent === null || await missingCalls({ since: answer.before.since })) {
+        return {};
+    }
+    const href = link('usage', { period: 'month', compare: 1 });
+    return { comparison: h('div', h('a', { href }, inPercent(answer), ' from this time last month')) };
+}
+
 /** @param {View} view */
 export async function changesPage({ org, query, can }) {
     const period = periodOf(org, '7d');
@@ -63,7 +73,7 @@ export async function changesPage({ org, query, can }) {
     const by = choices.find(([name]) => name === query.by)?.[0];
     const request = { ...filters, by, ...(period.name.includes('_') ? period.whole : { period: period.name }) };
     const [answer, chips] = await Promise.all([get('usage/compare', { ...request, partial: true }), filterChips(filters)]);
-    const missing = await gapBanner({ range: { since: answer.before.since, until: answer.period.until }, step: period.step }, { sums: false });
+    const missing = await missingCalls({ since: answer.before.since, until: answer.period.until });
     const changes = await withKeyNames(answer.changes);
     const groups = [...new Set(changes.map((row) => row.by))].map((name) => changes.filter((row) => row.by === name));
     const wholeDays = period.step === 'day' && !answer.running;

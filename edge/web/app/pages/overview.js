@@ -15,6 +15,7 @@ import { icon } from '../ui/icons.js';
 import { badge, banner, button, card, figure, heading, table } from '../ui/parts.js';
 import { attentionCard } from './attention.js';
 import { topupBanner } from './auto-topup.js';
+import { againstLastMonth } from './changes.js';
 import { budgetCards, forecastFigure, leftFigure, ownLeftFigure } from './outlook.js';
 import { refusedKeysCard, spendReports } from './spenders.js';
 import { firstTryCard, tryLink } from './try.js';
@@ -43,7 +44,7 @@ const firstStep = (org, can) => org.settled === 0 && org.open_holds === 0 && ban
     ' into your application, and its spend appears here.']);
 
 const liveCard = (live) => h('details.card.live',
-    h('summary', 'Live: the last 60 seconds', live.drift_nanos === 0 ? badge('The books balance', 'good') : badge('The books do not balance', 'bad')),
+    h('summary', 'Live: the last 60 seconds', live.drift_nanos === 0 ? badge('All money accounted for', 'good') : badge('Money unaccounted for', 'bad')),
     h('dl.signals',
         figure('Started', count(live.opened), 'Holds opened'),
         figure('Charged', count(live.settled), ['Settled for ', money(live.spent_nanos)]),
@@ -109,6 +110,7 @@ export async function overviewPage(view) {
         spendReports(period, me).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(org, me), byCard && get('billing/show').catch(asProblem),
         !period.isPast && (org.open_holds > 0 || !isWhole) && batchesCard(), attentionCard(me), isWhole && firstTryCard(view)]);
     const refusedKeys = !refused && total?.refused > 0 && await refusedKeysCard(period).catch((error) => asProblem(error).problem);
+    const { comparison } = total && period.name === 'month' ? await againstLastMonth().catch(asProblem) : {};
     const steps = !period.isPast && await nextStepsCard(view, byCard);
     const aboutMoney = isWhole && !(steps && neverHadMoney(org)) && creditBanner(org, byCard);
     const whoSpends = bySight(me, { all: `${org.title} spends`, team: 'your team spends', own: 'you spend' });
@@ -116,19 +118,19 @@ export async function overviewPage(view) {
         heading('Overview', `What ${whoSpends} on AI models.`, period.picker, !tryCard && tryLink(can),
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
         // The form below keeps its place, and so its focus, while these come and go.
-        h('div.stack', problem, Boolean(live.drift_nanos) && banner('bad', 'The books do not balance. Whoever runs Holdfast must audit them.'),
+        h('div.stack', problem, Boolean(live.drift_nanos) && banner('bad', 'The balance differs from the sum of all transactions. Whoever runs Holdfast must audit the ledger.'),
             billing && topupBanner(billing, can('own') && !org.deleted), aboutMoney, tryCard && steps),
         tryCard && tryCard(),
         attention,
         h('div.stack', !tryCard && steps, isWhole && !steps && !aboutMoney && !problem && firstStep(org, can)),
         h('dl.figures',
             left,
-            total && figure('Spent', money(total.spent_nanos), [h('div', period.isPast ? period.span : period.title), plural(total.calls, 'call')]),
+            total && figure('Spent', money(total.spent_nanos), [h('div', period.isPast ? period.span : period.title), plural(total.calls, 'call'), comparison]),
             forecast,
             total && [failedFigure(total), refusedFigure(total)]),
+        chart,
         h('div.columns', refused || refusedKeys, risks, spenders),
         batches,
-        chart,
         h('div.columns', rankings, others),
         org.settled > 0 && questions(can),
         isWhole && !live.problem && liveCard(live),
