@@ -54,6 +54,8 @@ test('F70_every_command_and_page_says_refusing_since_the_same_time_until_a_raise
         assert.match(text, new RegExp(`Refusing since .*${since.slice(11, 16)}`), title);
         assert.doesNotMatch(text, /On pace|runs out (today|on)|No budget is at risk/, title);
     }
+    assert.doesNotMatch(await textOf('Budgets'), /Refuse calls/);
+    assert.deepEqual(await page.locator('tr', { hasText: /Refusing.*Refusing/ }).allTextContents(), []);
 
     for (const budget of budgets) {
         await acme.ctl('budget', 'put', '--budget', String(budget), '--limit', '50');

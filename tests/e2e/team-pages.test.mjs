@@ -238,7 +238,7 @@ test('F96_a_link_to_a_member_of_another_team_names_no_command', async () => {
 test('F96_a_developer_sees_own_figures_that_do_not_pass_for_those_of_the_organisation', async () => {
     await be(dev, '#/');
     const texts = await readAll('dev');
-    assert.doesNotMatch(Object.values(texts).join(), /peer|lead@|Fullest|Raise|Export CSV/);
+    assert.doesNotMatch(Object.values(texts).join(), /peer|lead@|Closest to the limit|Raise|Export CSV/);
     assert.match(texts['my-keys'], /Calls are refused by the budget of the team research, which has \$0\.49 left this month/);
     assert.match(texts.overview, /only your own figures.*What you spend.*Left to spend\s+\$0\.49.*Spent\s+\$2\.01/s);
     assert.doesNotMatch(texts.teams, /Whole organisation/);

@@ -59,10 +59,13 @@ export function stateBadge(budget) {
     return badge(text, tone);
 }
 
+/** Whether the budget lets no more be spent. @param {Budget} budget */
+export const hasStopped = ({ outlook, mode, limit }) => outlook === 'used_up' && mode !== 'alert_only' && limit !== null;
+
 /** The line below a budget's bar. @param {Budget} budget */
 export function forecastNote(budget) {
-    const { outlook, forecast_nanos: nanos, runs_out: runsOut, forecast_from: from, window, mode, limit } = budget;
-    if (outlook === 'used_up' && mode !== 'alert_only' && limit !== null) { // no more is spent
+    const { outlook, forecast_nanos: nanos, runs_out: runsOut, forecast_from: from, window, limit } = budget;
+    if (hasStopped(budget)) {
         return h('div.note.caution', stateOf(budget).text);
     }
     if (outlook === 'too_early' && budget.state !== 'unused') {
@@ -81,7 +84,7 @@ export function subjectsNote(budget) {
     const { fullest_name: name, fullest_email: email, fullest_member: member, refusing_count: refused } = budget;
     const whom = name ?? email ?? (member ? `member ${member}` : 'new names');
     return [
-        budget.fullest_limit && h('div.note', `Fullest: ${whom}, `, money(budget.fullest_spent_nanos), ' of ', money(budget.fullest_limit_nanos)),
+        budget.fullest_limit && h('div.note', `Closest to the limit: ${whom}, `, money(budget.fullest_spent_nanos), ' of ', money(budget.fullest_limit_nanos)),
         refused && h('div.note.caution', `${budget.refusing_more ? 'At least ' : ''}${count(refused)} refused`),
     ];
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets, and the meter that other pages show of them.
 import { get, list, post } from '../api.js';
-import { bindingName, bindingNote, forecastNote, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
-import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
+import { bindingName, bindingNote, forecastNote, hasStopped, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
+import { SCOPES, dollars, minute, money, percent, plural, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { raiseAmount } from '../raise-amount.js';
 import { scopesInUse } from '../selling.js';
@@ -55,9 +55,9 @@ function isIdle(budget) {
     return isForEach(budget) ? budget.matched === false : takenOf(budget) === 0;
 }
 
-export function amounts(budget) {
+export function amounts(budget, forecast = forecastNote(budget)) {
     if (budget.limit === null) {
-        return [muted(['Slower from ', money(budget.soft_limit_nanos), ` ${PER[budget.window]}`]), forecastNote(budget), subjectsNote(budget)];
+        return [muted(['Slower from ', money(budget.soft_limit_nanos), ` ${PER[budget.window]}`]), forecast, subjectsNote(budget)];
     }
     if (isForEach(budget)) {
         return [muted([money(budget.limit_nanos), ` ${PER[budget.window]} each`]), subjectsNote(budget)];
@@ -67,7 +67,7 @@ export function amounts(budget) {
             budget.held_nanos > 0 && [', ', money(budget.held_nanos), ' on hold'],
             budget.set_aside_nanos > 0 && h('div', money(budget.set_aside_nanos), ' set aside'),
             budget.written_off_nanos > 0 && h('div', money(budget.written_off_nanos), ' written off')),
-        h('span', percent(shareOf(budget)))), forecastNote(budget));
+        h('span', percent(shareOf(budget)))), forecast);
 }
 
 const warning = (budget) => (isNearMiss(budget) || budget.selector.includes('*')) && nameWarning(budget);
@@ -87,7 +87,7 @@ const isOneMembers = (budget, { scope = budget.scope }) => scope === 'member' &&
 
 const rareFields = (budget) => [
     countedModelsField(budget.models),
-    choiceField('mode', 'When it runs out', MODES, { value: budget.mode }),
+    choiceField('mode', 'Action at the limit', MODES, { value: budget.mode }),
     onlyIf(({ scope = budget.scope }) => scope === 'provider', h('p.muted', 'A call that this budget refuses goes to the model’s next provider, if it has one.')),
     onlyIf(({ mode }) => mode === 'auto_downgrade' || mode === 'throttle', sideBySide(
         moneyField('soft_limit', 'Begin at', {
@@ -103,7 +103,7 @@ const rareFields = (budget) => [
         pattern: '\\s*([Nn]one|NONE|\\d+\\s*%?([\\s,;]+\\d+\\s*%?)*,?)\\s*', title: 'Such as 50, 80, 100, or none',
         hint: `Numbers with commas between them, or “none”.${budget.alert_at ? '' : ' If empty: 50, 80, 100; for each member or name only 100.'}`,
     }),
-    checkField('forecast_alert', 'Also alert when the forecast passes the limit', budget.forecast_alert),
+    checkField('forecast_alert', 'Also alert when the forecast exceeds the limit', budget.forecast_alert),
     textField('label', 'Name', { value: budget.label, hint: 'Optional. Alerts and refusals show it.' }),
     onlyIf((values) => canCountSpent(budget, values), checkField('count_spent', 'Count what was already spent in this window', !budget.budget)),
     checkField('override', 'Allow a higher limit than the team or organisation has'),
@@ -262,9 +262,11 @@ export const removeBudget = (budget) => askWhy('budget/delete', { budget: budget
     done: 'Budget deleted.',
 });
 
+/** Most budgets simply refuse calls at their limit, and have no note. */
 const modeNote = (budget) => ({
-    auto_downgrade: `${budget.downgrade_to} from ${dollars(budget.soft_limit_nanos || budget.limit_nanos)}`,
-    throttle: `${budget.rpm} a minute from ${dollars(budget.soft_limit_nanos)}`,
+    auto_downgrade: `Uses ${budget.downgrade_to} from ${dollars(budget.soft_limit_nanos || budget.limit_nanos)}`,
+    throttle: `Allows ${plural(budget.rpm, 'call')} a minute from ${dollars(budget.soft_limit_nanos)}`,
+    alert_only: 'Only sends an alert',
 })[budget.mode];
 
 /** The state, unless the budget's name or key explains better why it counts nothing. */
@@ -288,13 +290,12 @@ export async function budgetsPage({ org, me, mayChange }) {
     const namesOf = ({ budget }) => names.filter((counter) => counter.budget === budget);
     const add = async () => addBudget(null, {}, await scopesInUse(org, Object.keys(SCOPES), budgets));
     return [
-        heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', add)),
+        heading('Budgets', 'A call that would exceed a budget is refused, unless the budget’s row says otherwise.', mayChange && addButton('New budget', add)),
         card({}, table([
-            ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget)]), '', budgetName],
-            ['Spent and forecast', (budget) => [amounts(budget), warning(budget),
+            ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget), h('div', modeNote(budget))]), '', budgetName],
+            ['Spent and forecast', (budget) => [amounts(budget, !hasStopped(budget) && forecastNote(budget)), warning(budget),
                 !isForMembers(budget) && namesOf(budget).slice(0, NAMES_SHOWN).map(nameAtRisk)], 'meter', (budget) => budget.spent_nanos],
             ['Status', status],
-            ['When it runs out', (budget) => [MODES[budget.mode], h('div.note', modeNote(budget))]],
             [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : WINDOWS[budget.window]), 'when', (budget) => Date.parse(budget.reset) || Infinity],
             ['Actions', (budget) => mayChange && rowActions(budgetName(budget), {
                 'Fix name': isNearMiss(budget) && isIdle(budget) && (() => respell(budget, budget.names[0].similar[0])),

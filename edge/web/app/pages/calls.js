@@ -85,19 +85,22 @@ function foldRefusals(calls) {
 const resultCell = (call) => h('div.verdict', badge(...verdictOf(call)),
     [remark(call), call.refusal && refusedBy(call), earlierTries(call)].filter(Boolean).map((text) => h('span.note', text)));
 
+/** A personal key's call is the member's. Details names the key. @param {import('../../answers.ts').Row<'calls'>} call */
+const whoOf = (call) => call.email || nameOf(call, 'key');
+
 /** A column of names is left out if no call has one, and so are the figures if all calls were refused. */
 function columnsFor(calls) {
     const names = Object.entries({
-        Key: (call) => nameOf(call, 'key'), Member: (call) => call.email, Customer: (call) => call.customer,
-        Model: (call) => call.model, Provider: (call) => call.provider,
+        Customer: (call) => call.customer, Model: (call) => call.model, Provider: (call) => call.provider,
     }).filter(([, of]) => calls.some(of));
     const figures = [
         ['Took', (call) => call.took_ms > 0 && duration(call.took_ms), 'number', (call) => call.took_ms ?? 0],
         ['Tokens', (call) => count(call.input_tokens + call.output_tokens), 'number', (call) => call.input_tokens + call.output_tokens],
-        ['Cost', (call) => money(call.spent_nanos, fineDollars), 'number', (call) => call.spent_nanos],
+        ['Cost', (call) => money(call.spent_nanos, fineDollars), 'number amount', (call) => call.spent_nanos],
     ];
     return [
         [`Time (${zone()})`, (call) => second(call.time), 'when', (call) => Date.parse(call.time)],
+        ['Who', whoOf, 'who', whoOf],
         ...names.map(([title, of]) => [title, (call) => oneLine(of(call)), '', (call) => of(call) ?? '']),
         ['Result', resultCell, 'wide'],
         ...calls.every((call) => call.event === 'refused') ? [] : figures,
@@ -107,7 +110,7 @@ function columnsFor(calls) {
 
 /** A refused call has no figures, so its cause takes their place. */
 function cellsOfRefusal(columns) {
-    const kept = columns.filter(([, , style]) => style !== 'number');
+    const kept = columns.filter(([, , style]) => !style.startsWith('number'));
     const span = 1 + columns.length - kept.length;
     return kept.map(([title, content, style]) => [title, content, style, null, content === resultCell && span]);
 }
@@ -133,7 +136,7 @@ export async function callsPage({ org, query, can }) {
     const columns = columnsFor(calls);
     return [
         head(picker('Show', 'event', SHOW, query.event), period.picker, can('export') && csvButton('calls', period, { ...filters, with_member: true }),
-            h('a.button', { href: linkHere({ frozen: query.frozen ? undefined : 'yes' }) }, query.frozen ? 'Show new calls' : 'Freeze the list')),
+            h('a.button', { href: linkHere({ frozen: query.frozen ? undefined : 'yes' }) }, query.frozen ? 'Resume updates' : 'Pause updates')),
         gaps,
         h('div.actions', chips),
         query.event && causesCard(calls, !next && !query.after),

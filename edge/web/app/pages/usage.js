@@ -51,7 +51,7 @@ export async function usagePage({ org, query, can }) {
             ['Share', (row) => muted(percent(row.spent_nanos / total.spent_nanos || 0)), 'number'],
             COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused, COLUMNS.errors,
             ['Average time', (row) => time(row.mean_ms), 'number', (row) => row.mean_ms],
-            ['95% within', (row) => time(row.p95_ms), 'number', (row) => row.p95_ms],
+            ['Time (95th percentile)', (row) => time(row.p95_ms), 'number', (row) => row.p95_ms],
         ], (sort) => [total, ...sort(rows.filter((row) => !row.other)), ...others], { rowStyle: (row) => row === total && 'total' }),
         others.length > 0 && query.sort && h('div.card-foot', sortedPart())),
     ];
