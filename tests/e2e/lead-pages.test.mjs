@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test, { after, afterEach } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
-import { DESKTOP, WITH_DASHBOARD, assertAccessible, launchBrowser, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
+import { DESKTOP, PHONE, WITH_DASHBOARD, assertAccessible, launchBrowser, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
 import { join } from './lib/people.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
@@ -75,6 +75,20 @@ test('F46_the_overview_tells_what_is_left_who_is_refused_and_who_spends_most', a
     assert.match(await row('acme').innerText(), /\$96\.35$/);
     await row('acme').getByRole('link').click();
     await titled(page, 'Overview');
+});
+
+test('F102_calls_name_the_member_in_two_lines_on_a_phone_and_an_opened_row_shows_every_cell', async (t) => {
+    await visit(page, 'Calls');
+    t.after(() => page.setViewportSize(DESKTOP));
+    await page.setViewportSize(PHONE);
+    const call = row('dev7@');
+    assert.deepEqual(await call.locator('td:visible').allInnerTexts(), ['dev7@example.com', '$0.70']);
+    assert.ok((await call.boundingBox()).height < 70);
+    assert.deepEqual(await row('dev8@').first().locator('td:visible').allInnerTexts(), ['dev8@example.com', 'Refused']);
+    await pressButton(call, 'Whole row');
+    await page.evaluate(() => dispatchEvent(new Event('refresh')));
+    await upToDate(page);
+    assert.deepEqual(await call.locator('td:visible').allTextContents(), await call.locator('td:not(:empty)').allTextContents());
 });
 
 test('F69_members_show_their_month_and_no_page_asks_for_each_of_them', async () => {

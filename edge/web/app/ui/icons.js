@@ -13,6 +13,7 @@ const PATHS = {
     pause: 'M7 4v12M13 4v12',
     plus: 'M10 4v12M4 10h12',
     download: 'M10 3v10M6 9l4 4l4-4M4 17h12',
+    down: 'M5 8l5 5l5-5',
     more: 'M4 10h.01M10 10h.01M16 10h.01',
     menu: 'M3 5h14M3 10h14M3 15h14',
 };

@@ -7,7 +7,7 @@ import { choose } from '../route.js';
 import { withoutUnused } from '../selling.js';
 import { h } from './dom.js';
 import { ask, onlyIf, textField, toast } from './form.js';
-import { banner, button, muted, options } from './parts.js';
+import { banner, button, options } from './parts.js';
 
 /** @import { Answer, View } from '../../answers.ts' */
 /**
@@ -130,8 +130,8 @@ export const withNameFilters = (page) => async (/** @type {View} */ view) => {
     const filters = Object.entries(view.query).filter(([scope]) => Object.hasOwn(FILTERS, scope));
     const [[heading, ...rest], answer] = await Promise.all([page(view),
         filters.length > 0 ? get('usage', { ...Object.fromEntries(filters), since: OFFERED_SINCE, partial: true }).catch(() => ({})) : {}]);
-    heading.querySelector('.actions').prepend(h('label.picker', muted('Filter'),
-        h('select', { onchange: addFilter }, options([['', 'Choose…'], ...await withoutUnused(view.org, FILTERS)], ''))));
+    heading.querySelector('.actions').prepend(h('div.picker',
+        h('select', { 'aria-label': 'Filter', onchange: addFilter }, options([['', 'Filter by…'], ...await withoutUnused(view.org, FILTERS)], ''))));
     return [heading, filterBanner(answer, ({ scope }) => scope), ...rest];
 };
 

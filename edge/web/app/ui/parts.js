@@ -4,6 +4,7 @@ import { count } from '../format.js';
 import { choose, linkHere, route } from '../route.js';
 import { h } from './dom.js';
 import { icon } from './icons.js';
+import { withShortRows } from './short-rows.js';
 import { header, sortedPart, sorter } from './sort.js';
 
 export { rowActions } from './row-menu.js';
@@ -64,7 +65,7 @@ export const isFound = (...texts) => texts.join('\n').toLowerCase().includes(rou
 
 /**
  * columns: [title, row => content, style, row => value to sort by]; the style 'number' aligns right, 'buttons'
- * also hides the title. The first column names the row. On a phone each row is a block.
+ * also hides the title. The first column names the row. On a phone each row has two lines (short-rows.js).
  * list: the rows. If some keep their place, as a total does, it is a function from sort(rows) to all rows.
  * atFirst: how many rows are shown before "Show more". foot: it takes the place of that button when all rows are shown.
  * cellsOf(row): other columns for this row. Their fifth value is the number of columns that the cell spans.
@@ -79,10 +80,10 @@ export function table(columns, list, { ifEmpty, rowStyle, style: tableStyle, atF
         ? h('th', { scope: 'row', class: style }, content(row))
         : h('td', { 'data-title': title, class: style, colspan }, content(row)));
     return [
-        h('table', { class: tableStyle },
+        withShortRows(h('table', { class: tableStyle },
             h('thead', h('tr', columns.map(header))),
             h('tbody', rows.slice(0, shown).map((row) =>
-                h('tr', { class: rowStyle?.(row) }, (cellsOf?.(row) ?? columns).map((column, i) => cell(row, column, i)))))),
+                h('tr', { class: rowStyle?.(row) }, (cellsOf?.(row) ?? columns).map((column, i) => cell(row, column, i))))))),
         rows.length > shown && h('div.card-foot', muted(`${count(shown)} of ${count(rows.length)}`),
             button('Show more', () => choose({ rows: shown + MORE_ROWS }))),
         rows.length <= shown && foot,
