@@ -8,7 +8,7 @@ import { link, linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { badge, banner, card, empty, figure, heading, muted, named, picker, table } from '../ui/parts.js';
 
-/** @import { Figures, Row, View } from '../../answers.ts' */
+/** @import { Figures, Org, Row, View } from '../../answers.ts' */
 /** @typedef {Row<'usage/compare'>} Change */
 
 /** @type {Record<string, string>} */
@@ -55,10 +55,15 @@ async function withKeyNames(changes) {
     return changes.map((row) => (row.by === 'key' ? { ...row, name: names.get(row.number) ?? row.name } : row));
 }
 
-/** A line for the Overview. There is none if the same part of last month had no spend, or if the reports lack calls. */
-export async function againstLastMonth() {
+/**
+ * A line for the Overview. There is none if the percentage would mislead: the organisation did not yet exist
+ * when last month began, the same part of last month had no spend, or the reports lack calls.
+ * @param {Org} org
+ */
+export async function againstLastMonth(org) {
     const answer = await get('usage/compare', { period: 'month', by: 'team', top: 1, partial: true });
-    if (answer.change_percent === null || await missingCalls({ since: answer.before.since })) {
+    const isTooYoung = Date.parse(org.created) > Date.parse(answer.before.since);
+    if (isTooYoung || answer.change_percent === null || await missingCalls({ since: answer.before.since })) {
         return {};
     }
     const href = link('usage', { period: 'month', compare: 1 });

@@ -110,7 +110,7 @@ export async function overviewPage(view) {
         spendReports(period, me).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(org, me), byCard && get('billing/show').catch(asProblem),
         !period.isPast && (org.open_holds > 0 || !isWhole) && batchesCard(), attentionCard(me), isWhole && firstTryCard(view)]);
     const refusedKeys = !refused && total?.refused > 0 && await refusedKeysCard(period).catch((error) => asProblem(error).problem);
-    const { comparison } = total && period.name === 'month' ? await againstLastMonth().catch(asProblem) : {};
+    const { comparison } = total && period.name === 'month' ? await againstLastMonth(org).catch(asProblem) : {};
     const steps = !period.isPast && await nextStepsCard(view, byCard);
     const aboutMoney = isWhole && !(steps && neverHadMoney(org)) && creditBanner(org, byCard);
     const whoSpends = bySight(me, { all: `${org.title} spends`, team: 'your team spends', own: 'you spend' });
