@@ -5,7 +5,7 @@ import { h } from './dom.js';
 import { icon } from './icons.js';
 
 // In each list, the first selector that matches a cell wins.
-const BESIDE_NAME = [':has(.badge:is(.bad, .warn))', '.number:has(data)', ':has(.badge)', '.number', '.when'];
+const BESIDE_NAME = [':has(.badge:not(.good))', '.number:has(data)', ':has(.badge)', '.number', '.when'];
 const WHOLE_LINE = ['.meter:has(data)', '.who', '.wide'];
 
 /** The rows that the reader has opened. They stay open when a refresh moves them. @type {Set<string>} */
