@@ -128,7 +128,7 @@ test('F46_the_life_of_a_key: made, charged, stopped by its budget, paused, rotat
     await visit(page, 'Budgets');
     await act('Raise pilot', { 'New limit': '5' });
     await answers(key, 200, { max_tokens: 400 });
-    await act('Edit pilot', { 'Action at the limit': 'Only send an alert' });
+    await act('Edit pilot', { 'At the limit': 'Only send an alert' });
 
     await visit(page, 'Overview');
     assert.notEqual(await figure('Over budget').textContent(), '0');

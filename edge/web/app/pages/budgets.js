@@ -87,7 +87,7 @@ const isOneMembers = (budget, { scope = budget.scope }) => scope === 'member' &&
 
 const rareFields = (budget) => [
     countedModelsField(budget.models),
-    choiceField('mode', 'Action at the limit', MODES, { value: budget.mode }),
+    choiceField('mode', 'At the limit', MODES, { value: budget.mode }),
     onlyIf(({ scope = budget.scope }) => scope === 'provider', h('p.muted', 'A call that this budget refuses goes to the model’s next provider, if it has one.')),
     onlyIf(({ mode }) => mode === 'auto_downgrade' || mode === 'throttle', sideBySide(
         moneyField('soft_limit', 'Begin at', {
