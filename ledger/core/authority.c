@@ -4,7 +4,10 @@
 #include "ledger/core/child/child.h"
 #include "ledger/core/login.h"
 #include "ledger/core/models.h"
+#include "ledger/core/operator_org.h"
 #include "ledger/core/people/user.h"
+
+enum { PROTO_LEVEL_OWNER_ZONE = 18 }; /* the owners of the operator's org can set its time zone */
 
 static void add_flags(struct core_machine *m, const struct core_user *u, struct core_authority *who)
 {
@@ -131,7 +134,22 @@ static bool login_may(const struct core_machine *m, const struct core_login *log
     }
 }
 
-bool core_authority_may(const struct core_machine *m, const struct core_authority *who,
+/* An org's time zone decides where its billed months end, so a tenant may not set it. The owners of
+ * the operator's own org may. */
+static bool owner_sets_zone(struct core_machine *m, const struct core_authority *who,
+                            const struct proto_command *c)
+{
+    const uint32_t zone_fields = 1u << offsetof(struct proto_org_set_nth, utc_offset) |
+                                 1u << offsetof(struct proto_org_set_nth, zone) |
+                                 1u << offsetof(struct proto_org_set_nth, offsets);
+    if (m->group.level < PROTO_LEVEL_OWNER_ZONE || c->head.kind != PROTO_CMD_org_set ||
+        who->role != PROTO_ROLE_owner)
+        return false;
+    const uint32_t given = c->body.org_set.given;
+    return given != 0 && (given & ~zone_fields) == 0 && core_operator_org_is_named(m, &who->org);
+}
+
+bool core_authority_may(struct core_machine *m, const struct core_authority *who,
                         const struct proto_command *c)
 {
     const unsigned kind = c->head.kind;
@@ -140,7 +158,7 @@ bool core_authority_may(const struct core_machine *m, const struct core_authorit
     if (!proto_rights_send(who->rights, kind))
         return false;
     if (who->login)
-        return login_may(m, who->login, c);
+        return login_may(m, who->login, c) || owner_sets_zone(m, who, c);
     if (who->child)
         return kind != PROTO_CMD_batch_use;
     return kind != PROTO_CMD_session_start && kind != PROTO_CMD_session_end &&

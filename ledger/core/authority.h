@@ -23,7 +23,7 @@ struct core_authority {
 struct core_authority core_authority_of(struct core_machine *m, const struct proto_hash *cred);
 /* Whether the sealed secret belongs to somebody. */
 bool core_secret_taken(struct core_machine *m, const struct proto_hash *secret);
-bool core_authority_may(const struct core_machine *m, const struct core_authority *who,
+bool core_authority_may(struct core_machine *m, const struct core_authority *who,
                         const struct proto_command *c);
 bool core_authority_may_read(const struct core_authority *who, unsigned query_kind);
 /* The user who stands behind it: its own, or the maker of its admin token. 0: none. */

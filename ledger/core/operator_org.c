@@ -83,3 +83,12 @@ const struct proto_uuid *core_operator_org(struct core_machine *m, struct proto_
     const struct proto_uuid *id = choose(m, old_name);
     return is_live(m, id) ? id : NULL;
 }
+
+bool core_operator_org_is_named(struct core_machine *m, const struct proto_uuid *org)
+{
+    const struct core_operator_org *setting = core_operator_org_setting(m);
+    if (setting == NULL)
+        return false;
+    const struct proto_uuid *named = named_org(m, core_str(setting->name, setting->name_n));
+    return named != NULL && proto_uuid_eq(named, org);
+}

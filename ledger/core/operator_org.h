@@ -19,5 +19,8 @@ const struct core_operator_org *core_operator_org_setting(struct core_machine *m
  *
  * Below PROTO_LEVEL_TROUBLE, `old_name` is the setting, and the first org is the fallback. */
 const struct proto_uuid *core_operator_org(struct core_machine *m, struct proto_str old_name);
+/* Returns whether the setting names this org. Being the only org is not enough, because the only
+ * org may be a tenant's. */
+bool core_operator_org_is_named(struct core_machine *m, const struct proto_uuid *org);
 
 #endif

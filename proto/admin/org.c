@@ -128,7 +128,8 @@ static const struct admin_operation operations[] = {
     {"set", "Changes the settings that are given.", ADMIN_CHANGE(org_set), .fields = set,
      .complete = admin_zone_complete,
      .notes = "An admin of the organisation may change only the low balance. The "
-              "organisation's own list of models is in 'settings set'.",
+              "organisation's own list of models is in 'settings set'. An owner of [web] "
+              "operator_org may also change its time zone.",
      .example = "--fee-ppm 20000"},
     {"pause", "Refuses every new call of the organisation at once, on every edge.",
      .command = PROTO_CMD_org_pause, .fields = pause, .now = {"paused", true},

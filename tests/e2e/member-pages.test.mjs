@@ -235,9 +235,10 @@ test('F90_the_form_gives_a_team_a_default_beside_that_of_the_org', async () => {
     await act('Delete Each member of research');
 });
 
-test('F46_only_the_operator_sets_the_time_zone', async () => {
+test('F46_only_the_operator_sets_the_time_zone_of_a_tenant', async () => {
     await be(owner, 'settings');
     await shows('sudo holdfastctl org set --org acme --time-zone');
+    assert.equal((await owner.send('org/set', { time_zone: '+02:00' })).status, 403);
     await be(signedIn(url, await stranger(url).start((await cluster.ctl('web')).link)), 'settings?org=acme');
     await act('Change time zone', { 'Time zone': 'Etc/UTC' });
     assert.equal((await acme.show()).time_zone, 'Etc/UTC');

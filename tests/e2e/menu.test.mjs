@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after, afterEach } from 'node:test';
 import { DESKTOP, LOOKS, assertAccessible, launchBrowser, pageTitles, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
+import { join as joinOrg } from './lib/people.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
@@ -85,12 +86,19 @@ test('F46_the_keyboard_reaches_the_tabs', async () => {
     assert.deepEqual(await owner.locator('nav [aria-current]').allTextContents(), ['People', 'Teams']);
 });
 
-test('F46_the_pages_show_what_sets_the_time_zone_and_the_mail_server', async () => {
+test('F102_settings_let_the_owner_set_the_time_zone_and_no_other_term', async () => {
     await visit(owner, 'Settings');
-    const command = await owner.locator('.secret code', { hasText: '--time-zone' }).textContent();
-    await machine.ctl(...command.split(' ').slice(2));
+    await pressButton(owner, 'Change time zone');
+    await pressButton(owner, 'Save');
+    await owner.locator('.setting .name', { hasText: 'Europe/Amsterdam' }).waitFor();
+    const { origin } = new URL(owner.url());
+    const set = async (data) => (await owner.request.post(`${origin}/admin/v1/org/set`, { data, headers: { origin } })).status();
+    assert.equal(await set({ time_zone: '+02:00', billing_day: 5 }), 403);
     assert.equal((await machine.ctl('org', 'show')).time_zone, 'Europe/Amsterdam');
+    assert.equal(await set({ time_zone: '+02:00' }), 200);
+});
 
+test('F46_the_pages_show_what_sets_the_mail_server', async () => {
     await machine.ctl('channel', 'put', '--label', 'finance', '--kind', 'email', '--to', 'fin@example.com');
     await visit(owner, 'Alerts');
     const lines = await owner.locator('main .snippet code').textContent();
@@ -163,4 +171,14 @@ test('F46_customers_and_billing_get_their_tabs_once_they_are_used', async () => 
     await visit(owner, 'Calls');
     await has('.tabs a', ['Usage', 'Calls', 'Customers', 'Billing']);
     await look(owner, 'selling');
+});
+
+test('F102_org_set_refuses_the_time_zone_to_an_admin_and_to_the_owner_of_a_tenant', async () => {
+    const { org } = await machine.ctl('org', 'show');
+    await machine.ctl('org', 'create', '--name', 'tenant');
+    const site = { made: { web: new URL(owner.url()).origin }, ctl: (...args) => machine.ctl(...args) };
+    for (const [where, role] of [[org, 'admin'], ['tenant', 'owner']]) {
+        const person = await joinOrg(site, where, `other-${role}@example.com`, role);
+        assert.equal((await person.send('org/set', { time_zone: '+03:00' })).status, 403, role);
+    }
 });

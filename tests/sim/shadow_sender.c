@@ -102,6 +102,18 @@ unsigned shadow_fresh(const struct shadow *s, const struct shadow_sender *by)
     return s->clock_us - by->login->made_us < 15 * MINUTE ? PROTO_OK : PROTO_NOT_FRESH;
 }
 
+/* From level 18 on, an owner of the operator's org may set that org's time zone. */
+static bool sets_own_zone(const struct shadow *s, const struct shadow_sender *by, uint32_t given)
+{
+    if (shadow_level(s) < 18 || by->role != PROTO_ROLE_owner || given == 0)
+        return false;
+    given &= ~(1u << offsetof(struct proto_org_set_nth, utc_offset));
+    given &= ~(1u << offsetof(struct proto_org_set_nth, zone));
+    given &= ~(1u << offsetof(struct proto_org_set_nth, offsets));
+    const struct proto_uuid org = shadow_org_id(by->org);
+    return given == 0 && proto_uuid_eq(&org, &s->operator_org);
+}
+
 /* For the operator token, admin tokens and sessions, which have the role of their user. */
 static bool role_may(const struct shadow *s, const struct shadow_sender *by,
                      const struct proto_command *c)
@@ -129,6 +141,8 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_token_create:
         return rank >= 3 && (by->user || shadow_fresh(s, by) == PROTO_OK);
     case PROTO_CMD_org_set:
+        if (sets_own_zone(s, by, c->body.org_set.given))
+            return true;
         return runs || (rank >= 3 && c->body.org_set.given == 1 << 13); /* low_balance */
     case PROTO_CMD_org_delete:
     case PROTO_CMD_payment_start:

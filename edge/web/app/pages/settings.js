@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an organisation's own admins choose, what Holdfast stores, and deleting the organisation.
 import { get, post } from '../api.js';
-import { count, plural, word, zone } from '../format.js';
+import { count, plural } from '../format.js';
 import { link } from '../route.js';
 import { ceilingSetting } from '../ui/ceiling.js';
 import { h } from '../ui/dom.js';
-import { ask, askWhy, numberField, secretBox, textField, toast, typeToConfirm } from '../ui/form.js';
+import { ask, askWhy, numberField, textField, toast, typeToConfirm } from '../ui/form.js';
 import { modelsField, onlyText, withModels } from '../ui/model-list.js';
 import { doneWithNotice } from '../ui/names.js';
 import { banner, button, card, heading, setting } from '../ui/parts.js';
+import { zoneSetting } from '../ui/time-zone.js';
 import { leave, waysIn } from '../ui/ways.js';
 
 /** @import { Answer, Me, Org, View } from '../../answers.ts' */
@@ -38,17 +39,18 @@ const modelsSetting = ({ models, operator_models }) => setting('Models', onlyTex
         send: (/** @type {{ models?: string }} */ values) => post('settings/set', withModels({ models: values.models ?? '' })),
     })));
 
-/** It names this browser's zone, which is the likely wish. @param {Org} org */
-const zoneCommand = (org) => `sudo holdfastctl org set --org ${word(org.name, org.org)} --time-zone ${Intl.DateTimeFormat().resolvedOptions().timeZone}`;
-
-/** The ledger lets only the operator set the zone. @param {Org} org @param {Me} me */
-const zoneSetting = (org, me) => setting('Time zone', zone(), ['The days and months of budgets and reports begin in it.',
-    me.role !== 'operator' && [' This command on the server sets it:', secretBox(zoneCommand(org))]],
-me.role === 'operator' && button('Change time zone', () => ask({
-    title: 'Time zone', about: 'Budgets go on with what is spent.', submit: 'Save', needs, done: 'Saved.',
-    fields: textField('time_zone', 'Time zone', { value: org.time_zone, required: true, hint: 'A name such as Europe/Amsterdam, or an offset such as +05:30.' }),
-    send: (/** @type {object} */ values) => post('org/set', values),
-})));
+/** An edge that is not upgraded does not know this setting. @param {Org} org */
+function refusalMailSetting({ refusal_mail: isOn }) {
+    if (isOn === undefined) {
+        return null;
+    }
+    const about = 'When a budget first refuses a call, whoever can raise that budget gets a mail: the team’s lead, or else the admins.';
+    const action = isOn ? 'Stop these mails' : 'Send these mails';
+    return setting('Mails about refusals', isOn ? 'On' : 'Off', `${about} This needs a mail server.`, button(action, () => ask({
+        title: 'Mails about refusals', about, submit: action, needs, done: 'Saved.',
+        send: () => post('org/set', { refusal_mail: !isOn }),
+    })));
+}
 
 /** @param {Settings} settings */
 const requireSso = ({ without_sso }) => ask({
@@ -147,6 +149,7 @@ export async function settingsPage({ org, me, can }) {
             zoneSetting(org, me),
             ceilingSetting(org, me),
             modelsSetting(settings),
+            refusalMailSetting(org),
             setting('Invitations', `Work for ${plural(settings.invite_days, 'day')}`, 'A change applies to new invitations.',
                 change('Change how long invitations work', () => numberField('invite_days', 'Days', { value: settings.invite_days, max: 30, required: true })))),
         hasSso && card({ title: 'Single sign-on' }, ssoSetting(settings, me),
