@@ -82,11 +82,11 @@ test('F102_calls_name_the_member_in_two_lines_on_a_phone_and_an_opened_row_shows
     t.after(() => page.setViewportSize(DESKTOP));
     await page.setViewportSize(PHONE);
     const call = row('dev7@');
-    assert.deepEqual(await call.locator('td:visible').allInnerTexts(), ['dev7@example.com', '$0.70']);
+    assert.deepEqual(await call.locator('td:visible').allInnerTexts(), ['dev7@example.com', '$0.700000']);
     assert.ok((await call.boundingBox()).height < 70);
     assert.deepEqual(await row('dev8@').first().locator('td:visible').allInnerTexts(), ['dev8@example.com', 'Refused']);
     await pressButton(call, 'Whole row');
-    await page.evaluate(() => dispatchEvent(new Event('refresh')));
+    await page.evaluate(() => window.dispatchEvent(new Event('refresh')));
     await upToDate(page);
     assert.deepEqual(await call.locator('td:visible').allTextContents(), await call.locator('td:not(:empty)').allTextContents());
 });

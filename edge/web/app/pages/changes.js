@@ -62,7 +62,7 @@ async function withKeyNames(changes) {
  */
 export async function againstLastMonth(org) {
     const answer = await get('usage/compare', { period: 'month', by: 'team', top: 1, partial: true });
-    const isTooYoung = Date.parse(org.created) > Date.parse(answer.before.since);
+    const isTooYoung = Date.parse(org.created ?? '') > Date.parse(answer.before.since);
     if (isTooYoung || answer.change_percent === null || await missingCalls({ since: answer.before.since })) {
         return {};
     }

@@ -43,14 +43,14 @@ function opener(id) {
 
 /** Prepares the rows, and returns the table. A row that hides no cell gets no button. @param {HTMLTableElement} table */
 export function withShortRows(table) {
-    const rowsByName = Map.groupBy(table.tBodies[0].rows, (row) => row.cells[0].textContent);
-    for (const [name, rows] of rowsByName) {
-        for (const [nth, row] of rows.entries()) {
-            const cells = [...row.querySelectorAll('td')].filter((cell) => cell.textContent || cell.querySelector('button'));
-            place(cells);
-            if (cells.some((cell) => !cell.dataset.place)) {
-                row.cells[0].append(opener(JSON.stringify([table.tHead?.textContent, name, nth])));
-            }
+    const namesakes = new Map(); // For each name, the number of rows that have had it so far.
+    for (const row of table.tBodies[0].rows) {
+        const name = row.cells[0].textContent;
+        namesakes.set(name, (namesakes.get(name) ?? 0) + 1);
+        const cells = [...row.querySelectorAll('td')].filter((cell) => cell.textContent || cell.querySelector('button'));
+        place(cells);
+        if (cells.some((cell) => !cell.dataset.place)) {
+            row.cells[0].append(opener(JSON.stringify([table.tHead?.textContent, name, namesakes.get(name)])));
         }
     }
     return table;
