@@ -43,6 +43,7 @@ if(HOLDFAST_SANITIZE)
 endif()
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
+include(Hardening)
 include(Dependencies)
 include_directories(${CMAKE_SOURCE_DIR})
 

@@ -8,6 +8,7 @@ import test from 'node:test';
 import { program, root, temporary } from '../e2e/lib/place.mjs';
 import { run } from '../e2e/lib/process.mjs';
 import { noMkdocs } from '../e2e/lib/site.mjs';
+import { missingProtections } from './lib/hardening.mjs';
 import { Machine } from './lib/machine.mjs';
 import { Holdfast } from './lib/use.mjs';
 
@@ -136,6 +137,14 @@ test('F65_one_command_makes_the_packages', async (t) => {
     SHIPPED.forEach((name) => symlinkSync(join(moved, 'bin', name), join(links, name)));
 
     await t.test('both have the manual as a site', { skip: noMkdocs }, () => [join(dir, 'deb/usr'), moved].forEach(hasSite));
+
+    await t.test('F103 every packaged program is hardened', async () => {
+        for (const prefix of [join(dir, 'deb/usr'), moved]) {
+            for (const file of [...SHIPPED.map((name) => `bin/${name}`), 'lib/holdfast/b675346/bin/holdfast-machine']) {
+                assert.deepEqual(await missingProtections(join(prefix, file)), [], join(prefix, file));
+            }
+        }
+    });
 
     await t.test('the tar file has every library but those of glibc and GCC, and their licences', async () => {
         for (const path of [...SHIPPED.map((name) => join(moved, 'bin', name)), join(moved, 'lib/holdfast/b675346/bin/holdfast-machine')]) {
