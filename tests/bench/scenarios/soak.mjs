@@ -1,50 +1,70 @@
 // SPDX-License-Identifier: Apache-2.0
-// A steady load for a long time, to see whether memory grows or balances drift.
+// A steady load for a long time, to see whether memory or open files grow, or balances drift.
+import { readdirSync } from 'node:fs';
+import { calls, WHOLE_STREAM } from '../lib/calls.mjs';
 import { Ledger } from '../lib/ledger.mjs';
 import { memory } from '../lib/machine.mjs';
 import { alternating, noteRuns } from '../lib/pairs.mjs';
+import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { figure } from '../lib/table.mjs';
 
 const RATE = 2000;
+const CALL_RATE = 50;
 const EVERY_MS = 5000;
-const SETTLES = 0.5; // of the time: the records kept in memory reach their bound (cache_records)
+const CACHE_RECORDS = 200_000; // A node's cache is then full after a few minutes.
+const SETTLES = 0.5; // of the time
+
+const SIZES = { node_mib: "a node's own MiB", node_files: "a node's open files", edge_mib: "the edge's own MiB", edge_files: "the edge's open files" };
+
+const openFiles = (pid) => readdirSync(`/proc/${pid}/fd`).length;
+
+function sizesOf(web) {
+    const nodes = Object.values(web.nodePids());
+    return {
+        node_mib: Math.max(...nodes.map((pid) => memory(pid).own)),
+        node_files: Math.max(...nodes.map(openFiles)),
+        edge_mib: memory(web.edge.pid).own,
+        edge_files: openFiles(web.edge.pid),
+    };
+}
 
 export default {
     name: 'soak',
-    title: `Soak at ${figure(RATE)} cycles/s`,
+    title: `Soak at ${figure(RATE)} cycles/s, and ${CALL_RATE} streamed calls/s through an edge`,
     runs: 1,
     async run(ctx) {
         const { result, quick } = ctx;
-        const ledger = await Ledger.start(ctx);
+        const { targets } = await setStage(ctx, { peers: [], nodeConf: `\n[limits]\ncache_records = ${CACHE_RECORDS}\n` });
+        const edge = targets.find(({ id }) => id === HOLDFAST);
+        await edge.web.freshEdge();
+        const ledger = new Ledger(ctx, edge.web.cluster);
         const many = await ledger.prepare('many', quick ? 20 : 1000);
-        const seconds = ctx.soakMinutes * 60;
-        const samples = [];
-        const started = performance.now();
-        const look = () => samples.push({ s: (performance.now() - started) / 1000,
-            nodes: Object.values(ledger.pids()).map((pid) => memory(pid)) });
-        look();
-        const timer = setInterval(look, quick ? 500 : EVERY_MS);
-        let load;
+        const length = { seconds: ctx.soakMinutes * 60, warmup: 1 };
+        const measure = async () => {
+            const [cycles, streamed] = await Promise.all([
+                ledger.cycles(many, { rate: quick ? 200 : RATE, ...length }),
+                calls(ctx, edge, ['--stream', '--clients', 16, '--rate', CALL_RATE, ...WHOLE_STREAM], length),
+            ]);
+            return { ...cycles, calls: streamed.per_second, failed_calls: streamed.failed };
+        };
+        const samples = [sizesOf(edge.web)];
+        const timer = setInterval(() => samples.push(sizesOf(edge.web)), quick ? 500 : EVERY_MS);
         try {
-            [load] = await alternating({ ...ctx, runs: 1 }, [{ name: `${figure(ctx.soakMinutes, 1)} minutes`,
-                measure: () => ledger.cycles(many, { rate: quick ? 200 : RATE, seconds, warmup: 1 }) }]);
+            result.rows = await alternating({ ...ctx, runs: 1 }, [{ name: `${figure(ctx.soakMinutes, 1)} minutes`, measure }]);
         } finally {
             clearInterval(timer);
         }
-        look();
-        const settled = samples.filter((one) => one.s >= seconds * SETTLES);
-        load.runs[0].samples = samples;
-        const own = (sample, i) => sample.nodes[i].own;
-        const most = Math.max(...[0, 1, 2].map((i) => own(settled.at(-1), i) / own(settled[0], i) - 1));
-        load.runs[0].growth = settled.length > 1 ? most : NaN;
-        for (const [key, sample] of Object.entries({ start: samples[0], settled: settled[0], end: settled.at(-1) })) {
-            load.runs[0][key] = Math.max(...[0, 1, 2].map((i) => own(sample, i)));
-        }
+        const [run] = result.rows[0].runs;
+        run.samples = samples;
         result.columns = [
             { key: 'per_second', head: 'cycles/s' }, { key: 'p99', head: 'p99, ms', digits: 2, tail: true },
-            { key: 'start', head: "a node's own MiB: start" }, { key: 'settled', head: `at ${100 * SETTLES} %` }, { key: 'end', head: 'end' },
+            { key: 'calls', head: 'calls/s' }, { key: 'failed_calls', head: 'failed calls' },
         ];
-        result.rows = [load];
+        for (const [key, head] of Object.entries(SIZES)) {
+            run[`${key}_settled`] = samples[Math.floor(samples.length * SETTLES)][key];
+            run[key] = samples.at(-1)[key];
+            result.columns.push({ key: `${key}_settled`, head: `${head} at ${100 * SETTLES} %` }, { key, head: 'at the end' });
+        }
         await ledger.checkSettled();
         noteRuns(result);
     },
