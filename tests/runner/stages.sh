@@ -50,21 +50,24 @@ stage_lint() {
     calendar=real finish_ctest lint release -R '^lint\.'
 }
 
-# brief_chaos STAGE: kills processes, cuts connections and lets a disk fail, with the programs of a
-# sanitizer's build. Each process writes the sanitizer's reports to a file of its own. A report is a
-# failure, even if all tests pass.
-brief_chaos() {
+# run_sanitized STAGE FILE...: runs Node.js tests with the programs of a sanitizer's build. Each process
+# writes the sanitizer's reports to a file of its own. A report is a failure, even if all tests pass.
+run_sanitized() {
     local stage=$1 reports=$logs/$1.report
-    local node=(node '--test-name-pattern=anything_is_killed|lines_that_swallow|follower_whose_disk_fails')
     fetch_packages "$stage" || return
-    HOLDFAST_CHAOS_BRIEF=1 ASAN_OPTIONS=${ASAN_OPTIONS-}:log_path=$reports \
-        UBSAN_OPTIONS=${UBSAN_OPTIONS-}:log_path=$reports TSAN_OPTIONS=${TSAN_OPTIONS-}:log_path=$reports \
-        run_files "$stage" 1 tests/chaos/{campaign,lines,disk}.test.mjs
+    ASAN_OPTIONS=${ASAN_OPTIONS-}:log_path=$reports UBSAN_OPTIONS=${UBSAN_OPTIONS-}:log_path=$reports \
+        TSAN_OPTIONS=${TSAN_OPTIONS-}:log_path=$reports run_files "$stage" 1 "${@:2}"
     if compgen -G "$reports.*" >/dev/null; then
         say "$stage: reports of a sanitizer: $(ls "$reports".*)"
         head -n 60 "$reports".*
         count 0 1 0
     fi
+}
+
+# brief_chaos STAGE: kills processes, cuts connections and lets a disk fail, under a sanitizer.
+brief_chaos() {
+    local node=(node '--test-name-pattern=anything_is_killed|lines_that_swallow|follower_whose_disk_fails')
+    HOLDFAST_CHAOS_BRIEF=1 run_sanitized "$1" tests/chaos/{campaign,lines,disk}.test.mjs
 }
 
 set_asan_options() {
@@ -90,6 +93,16 @@ stage_asan() {
     finish_ctest "${asan_sims[@]}"
     run_ctest asan asan -R '^(unit|cases|http|fuzz)\.'
     brief_chaos asan
+}
+
+# LeakSanitizer reports when a program exits, and these tests end their programs with SIGTERM.
+stage_leaks() {
+    local programs=asan test_limit_s=3600 node=("$root/tests/isolate" node)
+    local -x HOLDFAST_PAIRS=1/1 HOLDFAST_LIVES=2:retention,grow,backup,rotate,replace,move,restore,months
+    tests/isolate true 2>/dev/null || node=(node)
+    set_asan_options
+    build_asan || return
+    run_sanitized leaks tests/e2e/{recorded-calls,life,gather}.test.mjs
 }
 
 build_tsan() { target=threaded build tsan "${light[@]}" -DHOLDFAST_SANITIZE=thread; }
