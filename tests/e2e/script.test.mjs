@@ -88,7 +88,7 @@ for (const shell of ['dash', 'busybox sh', 'zsh', 'bash --posix']) {
     const [name] = shell.split(' ');
     test(`F97_a_developer_signs_in_works_and_signs_out_under_${name}`, { skip: !pathOf(name) && `${name} is not installed` }, async (t) => {
         const laptop = new Laptop(t, shell);
-        copyFileSync(ca, laptop.file('holdfast-ca.crt'));
+        laptop.write('Downloads/holdfast-ca.crt', readFileSync(ca));
         const lines = ['With a private CA', 'Sign in and start an agent'].flatMap((heading) => linesUnder('clients/script.md', heading));
         assert.equal(lines.length, 3);
         assert.match(await laptop.signIn(withTerminal(`EDGE=${url}\n${lines.join('\n')}`)), /signed in as ann@example.com, in acme\.\nserved\n$/);
@@ -223,7 +223,7 @@ for (const [name, launcher] of Object.entries(LAUNCHERS)) {
         const codex = (words) => laptop.type(`${launcher} --budget 1 -- codex ${words}`);
         const plain = await codex('exec');
         assert.match(plain.stdout + plain.stderr, launcher === SCRIPT ? /env_key=HOLDFAST_API_KEY exec\n/ : /^exec\n.*it needs a provider/);
-        laptop.write('.codex/config.toml', linesUnder('clients/script.md', 'Lasting settings', 'toml').join('\n'));
+        laptop.write('.codex/config.toml', linesUnder('clients/script.md', 'Make Holdfast the default', 'toml').join('\n'));
         assert.doesNotMatch((await codex('exec')).stderr, /bypass/);
         assert.match((await codex('app-server daemon start')).stderr, /leave a revoked key/);
         const remote = await codex('--remote unix://');

@@ -26,7 +26,7 @@ const { url, api_key: key } = await machine.setup(...FREE_PORTS);
 await machine.run();
 const script = await (await fetch(`${url}/holdfast.sh`)).text();
 const PATH = [dirname(program('holdfast-run')), ...folders, process.env.PATH].join(':');
-const lasting = (language) => linesUnder('clients/script.md', 'Lasting settings', language).join('\n').replace('$EDGE', url);
+const lasting = (language) => linesUnder('clients/script.md', 'Make Holdfast the default', language).join('\n').replace('$EDGE', url);
 
 /** A home with the script, a stored key and the folder `project`. */
 class Laptop {
