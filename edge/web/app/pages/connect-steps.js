@@ -4,7 +4,7 @@ import { agentLines, settingsButton } from '../ui/agent-lines.js';
 import { h } from '../ui/dom.js';
 import { snippet } from '../ui/new-key.js';
 import { CA_LINES, caButton, caFingerprint } from '../ui/own-ca.js';
-import { card } from '../ui/parts.js';
+import { card, muted } from '../ui/parts.js';
 
 /** @import { Answer, Ways } from '../../answers.ts' */
 
@@ -32,6 +32,7 @@ const newKeySteps = (hasOwnCa) => [
 export function connectCard(url, ca, { terminal }) {
     const hasOwnCa = Boolean(ca);
     const steps = terminal ? signInSteps(url, hasOwnCa) : newKeySteps(hasOwnCa);
-    return card({ title: 'Connect Claude Code or Codex', action: terminal && settingsButton(url, hasOwnCa) },
-        h('ol.numbered', ca && downloadStep(ca), steps));
+    return card({ title: 'Connect Claude Code or Codex' },
+        h('ol.numbered', ca && downloadStep(ca), steps),
+        terminal && h('div.card-foot', muted('Optional, for agents that an editor starts.'), settingsButton(url, hasOwnCa)));
 }

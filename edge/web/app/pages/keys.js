@@ -95,6 +95,7 @@ const rotate = (key, me) => ask({
 const block = (key) => ask({
     title: `Block “${keyName(key)}”?`,
     about: ['Its calls are refused at once, and so are the calls of its child keys. You can unblock it later.',
+        key.member > 0 && ' This person’s other keys keep working.',
         isSignInKey(key) && ' A new sign-in does not undo the block.'],
     submit: 'Block key',
     style: 'danger',
@@ -104,7 +105,7 @@ const block = (key) => ask({
 
 const unblock = (key) => ask({
     title: `Unblock “${keyName(key)}”?`,
-    about: 'Its calls are served again at once.',
+    about: hasEnded(key) ? 'The key has expired, and stays unusable.' : 'Its calls are served again at once.',
     submit: 'Unblock key',
     send: () => post('key/set', { key: key.key, blocked: false }),
     done: 'Key unblocked.',
@@ -115,15 +116,18 @@ const revoke = (key) => askWhy('key/revoke', { key: key.key }, {
     about: 'Every application that uses this key stops working at once, and so do its child keys. This cannot be undone.',
     fields: typeToConfirm(keyName(key)),
     submit: 'Revoke key',
-    done: 'Key revoked.',
+    done: doneWithNotice('Key revoked.'),
 });
 
 const isAhead = (time) => Date.parse(time) > Date.now();
 export const hasEnded = (key) => key.revoked || (key.expires && !isAhead(key.expires));
 
+/** The block of a personal key outlasts its expiry, and can keep the member from getting a new key. */
+export const isCurrent = (key) => !hasEnded(key) || (key.blocked && key.member > 0 && !key.revoked);
+
 /** A search also finds revoked and expired keys, unless a kind is chosen. */
 function isShown(key, { show, find }) {
-    if (hasEnded(key)) {
+    if (!isCurrent(key)) {
         return show === 'ended' || (!show && Boolean(find));
     }
     return !show || show === (key.member > 0 ? 'personal' : 'shared');
@@ -133,11 +137,11 @@ function status(key, me, budgets) {
     if (key.revoked && isRunName(key.label)) {
         return [badge('Finished'), h('div.note.failure', `Started ${minute(key.created)} ${zone()}`)];
     }
-    if (hasEnded(key)) {
+    if (!isCurrent(key)) {
         return badge(key.revoked ? 'Revoked' : 'Expired');
     }
     if (key.blocked) {
-        return [badge('Blocked', 'warn'), h('div.note', key.blocked_by === 'lead' ? 'By a team lead' : 'By an admin')];
+        return [badge('Blocked', 'warn'), h('div.note', key.blocked_by === 'lead' ? 'By a team lead' : 'By an admin', hasEnded(key) && ' · Expired')];
     }
     const stop = STOPS[key.stopped];
     if (stop) {

@@ -75,6 +75,9 @@ function kindOf({ scope, selector, name, label, team_name: team }, isMine) {
     return isMine ? 'Set for you' : 'Set for this member';
 }
 
+/** Most budgets refuse calls at their limit, and need no note. @param {Budget} budget */
+const modeNote = ({ mode }) => mode !== 'hard_block' && h('div', MODES[/** @type {keyof MODES} */ (mode)]);
+
 /** @param {Me} me @param {Person} person @param {Budget} budget */
 export function budgetActions(me, person, budget) {
     if (budget.scope !== 'member' || !mayRaise(me, budget, person.team === me.team)) {
@@ -116,10 +119,9 @@ export function openLinkedRaise(me, person, budgets) {
 export function budgetsTable(budgets, { isMine = false, actionsOf }) {
     /** @type {[string, (budget: Budget) => unknown, string?][]} */
     const columns = [
-        ['Budget', (budget) => named(titleOf(budget, isMine), [modelsNote(budget), kindOf(budget, isMine)]), 'who'],
+        ['Budget', (budget) => named(titleOf(budget, isMine), [modelsNote(budget), kindOf(budget, isMine), modeNote(budget)]), 'who'],
         ['Left', (budget) => [budget.limit === null ? muted('No limit') : h('strong', money(budget.left_nanos)), bindingNote(budget)], 'number'],
         ['Spent', amounts, 'meter'],
-        ['At the limit', (budget) => MODES[/** @type {keyof MODES} */ (budget.mode)]],
         [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : 'Never'), 'when'],
         ['Actions', (budget) => actionsOf?.(budget), 'buttons'],
     ];

@@ -12,7 +12,7 @@ import { addButton, banner, button, card, empty, heading } from '../ui/parts.js'
 import { waysIn } from '../ui/ways.js';
 import { treeCard } from './child-keys.js';
 import { connectCard } from './connect-steps.js';
-import { EXPIRY, hasEnded, personalKeysTable } from './keys.js';
+import { EXPIRY, isCurrent, personalKeysTable } from './keys.js';
 import { budgetsOf, budgetsTable, tightestSentence } from './member-budgets.js';
 import { tryLink } from './try.js';
 
@@ -35,7 +35,7 @@ export async function myKeysPage(view) {
     const [keys, budgets, ca, ways] = await Promise.all([keysOf(me.member), budgetsOf(me), can('keys') && ownCa(me.api_url), waysIn()]);
     const stop = STOPS[me.keys_stopped ?? ''];
     const steps = can('keys') && connectCard(me.api_url, ca || null, ways);
-    const needsKey = keys.every(hasEnded);
+    const needsKey = !keys.some(isCurrent);
     return [
         heading('My keys', 'Your personal keys, and what you have left to spend.', tryLink(can), can('keys') && addButton('New key', () => create(me))),
         stop && (keys.length > 0 || me.keys_stopped === 'blocked') && banner('warn', `Your keys are stopped. ${stop.why}. ${stop.advice}`),

@@ -28,7 +28,7 @@ function lastUse(activity, number) {
 function personLine({ member = 0, email = null, team_number: team }, members, activity) {
     const record = members.get(member);
     const hasLeft = record?.team !== team;
-    const notes = [record?.name, hasLeft && 'No longer in this team', !hasLeft && record?.lead && 'Lead'];
+    const notes = [record?.name, hasLeft && (team ? 'No longer in this team' : 'Earlier calls'), !hasLeft && record?.lead && 'Lead'];
     const name = addressOf({ member, email });
     return {
         scope: 'member', team, name, record, isFixed: hasLeft,

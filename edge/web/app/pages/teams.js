@@ -122,7 +122,7 @@ export async function teamsPage({ org, me, can, mayChange }) {
             [me.sees === 'own' ? 'You spent' : 'Spent', (line) => [money(line.spent_nanos), h('div.note', percent(line.spent_nanos / spent || 0))], 'number', (line) => line.spent_nanos],
             COLUMNS.calls,
             COLUMNS.refused,
-            ['Last use', (line) => line.lastText, '', (line) => line.last],
+            ['Last use', (line) => line.lastText, 'when', (line) => line.last],
             ...period.isPast ? [] : [['Budget', (line) => budgetCell(line, budgets), 'meter']],
             ['Actions', (line) => mayChange && !line.isFixed && rowActions(line.name, {
                 Delete: line.mayDelete && (() => remove(line)),

@@ -37,7 +37,8 @@ const withAddress = (text, url) => text.replace('$EDGE', () => url);
 
 /** @param {string} url @param {boolean} hasOwnCa */
 const showSettings = (url, hasOwnCa) => tell('Make Holdfast the default',
-    'Sign in once, and add these settings. The agent then uses Holdfast however you start it. They contain no secret.',
+    ['With these settings, the agent uses Holdfast however you start it. They contain no secret. Sign in with ',
+        h('code', 'sh ~/holdfast.sh login'), ', and again when your key expires.'],
     SETTINGS.map(({ agent, file, text }) => h('div.field',
         h('p.name', `${agent}: `, h('code', file)), snippet(`the settings for ${agent}`, withAddress(text, url)))),
     hasOwnCa && h('div.field',
