@@ -248,6 +248,12 @@ PROTO_DECLARE(key_revoke)
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
     F(U32, children, 0)
 PROTO_DECLARE(key_set)
+/* Returns whether the command gives `blocked` and no other setting, as a team's lead must. */
+static inline bool proto_key_set_only_blocks(const struct proto_key_set *c)
+{
+    const uint32_t settings = c->given & ~(1U << offsetof(struct proto_key_set_nth, key));
+    return settings == 1U << offsetof(struct proto_key_set_nth, blocked);
+}
 /* The key keeps its number and gets a new public part and secret. The old secret works for
  * overlap_s more. Still older ones are refused at once. */
 enum { PROTO_OVERLAP_MAX_S = 30 * 86400 };

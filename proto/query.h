@@ -255,7 +255,8 @@ PROTO_DECLARE(team_row)
  * 0: it does not, or it has stopped.
  * maker_left: the user who made the key's newest secret is no longer an active admin or owner.
  * maker: that user, for a shared key; 0: no user.
- * children: as in key_set. has_children: the query `children` may have rows for it. */
+ * children: as in key_set. has_children: the query `children` may have rows for it.
+ * blocked_by: enum proto_blocker, or 0. bars_sign_in: the block binds the member (key_block.h). */
 #define PROTO_FIELDS_key_row(F)                                                                    \
     F(U32, key, 0)                                                                                 \
     F(U32, team, 0)                                                                                \
@@ -282,7 +283,10 @@ PROTO_DECLARE(team_row)
     F(U32, maker, 0)                                                                               \
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
     F(U32, children, 0)                                                                            \
-    F(BOOL, has_children, 0)
+    F(BOOL, has_children, 0)                                                                       \
+    F(LEVEL, lead_blocks, PROTO_LEVEL_LEAD_BLOCKS)                                                 \
+    F(U8, blocked_by, 0)                                                                           \
+    F(BOOL, bars_sign_in, 0)
 PROTO_DECLARE(key_row)
 
 PROTO_DECLARE(child_row)

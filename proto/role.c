@@ -63,7 +63,8 @@ bool proto_rights_send(uint32_t rights, unsigned kind)
         return false; /* a hold needs a key, whose budgets apply */
     if (kind == PROTO_CMD_price_import && (rights & PROTO_RIGHT_providers))
         return true;
-    if (kind == PROTO_CMD_budget_raise && (rights & PROTO_RIGHT_lead))
+    if ((kind == PROTO_CMD_budget_raise || kind == PROTO_CMD_key_set) &&
+        (rights & PROTO_RIGHT_lead))
         return true;
     return kind < PROTO_CMD_MAX && (rights & to_send[kind]) != 0;
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Recognises the personal keys that a sign-in from a terminal has made. Their label is
  * "sign-in-DEVICE-END", where END repeats the end of the key's public part. So a label that a
- * person has chosen does not match by accident. No rule of the ledger depends on this.
+ * person has chosen does not match by accident. Rules of the ledger depend on this test
+ * (ledger/core/key_block.h), so it can change only with a feature level.
  */
 #ifndef HOLDFAST_PROTO_SIGN_IN_KEY_H
 #define HOLDFAST_PROTO_SIGN_IN_KEY_H

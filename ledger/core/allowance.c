@@ -2,6 +2,7 @@
 #include "ledger/core/allowance.h"
 
 #include "ledger/core/child/child_end.h"
+#include "ledger/core/key_block.h"
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/people/user.h"
 
@@ -56,7 +57,7 @@ static bool stops_something(struct core_machine *m, const struct core_command *x
         return !x->org->paused;
     case PROTO_CMD_key_revoke:
         key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, x->c->body.key_revoke.key);
-        return key && !key->revoked;
+        return key && !core_key_is_given_up(key);
     case PROTO_CMD_child_end:
         return core_child_revocable(m, core_child_get(m, &x->org_id, x->c->body.child_end.child));
     case PROTO_CMD_token_revoke:

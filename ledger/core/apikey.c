@@ -9,14 +9,15 @@
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_write.h"
 #include "ledger/core/child/child_end.h"
-#include "ledger/core/people/key_maker.h"
+#include "ledger/core/key_block.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/models.h"
 #include "ledger/core/note.h"
 #include "ledger/core/page.h"
-#include "ledger/core/rules.h"
+#include "ledger/core/people/key_maker.h"
 #include "ledger/core/people/standing.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/rules.h"
 
 static bool public_is_valid(struct proto_str s)
 {
@@ -69,7 +70,11 @@ static void print_key(struct proto_text *t, uint32_t number, const struct core_a
     proto_text_raw(t, key->public, key->public_n);
     proto_text_put(t, " team=");
     proto_text_uint(t, key->team);
-    proto_text_put(t, key->limited.blocked ? " blocked label=" : " label=");
+    if (key->limited.blocked)
+        proto_text_put(t, " blocked");
+    if (core_key_blocker(key) == PROTO_BLOCKER_lead)
+        proto_text_put(t, " by_lead");
+    proto_text_put(t, " label=");
     proto_text_json(t, core_str(key->label, key->label_n));
     if (key->env_n > 0) {
         proto_text_put(t, " env=");
@@ -186,6 +191,8 @@ static enum proto_code find_holder(struct core_machine *m, const struct core_com
     head->team = core_team_if_live(m, &x->org_id, u->team);
     if (u->role == PROTO_ROLE_viewer || (c->team != 0 && c->team != head->team))
         return PROTO_FORBIDDEN;
+    if (core_key_block_bars(m, x, u))
+        return PROTO_FORBIDDEN;
     return u->keys_n < CORE_PERSONAL_KEYS_MAX ? PROTO_OK : PROTO_QUOTA_EXCEEDED;
 }
 
@@ -270,6 +277,11 @@ static enum proto_code set_check(const struct proto_command *c)
                          settings_are_valid(k->expires_us, k->models.n, k->models.e));
 }
 
+static enum proto_code set_may(struct core_machine *m, const struct core_command *x)
+{
+    return manages_keys(x) ? PROTO_OK : core_key_block_lead_may(m, x);
+}
+
 static enum proto_code may_move(struct core_machine *m, const struct core_command *x,
                                 const struct core_apikey *key, uint32_t team)
 {
@@ -312,8 +324,10 @@ static void set_run(struct core_machine *m, struct core_command *x)
     now.key = number;
     if (core_machine_level(m) >= PROTO_LEVEL_BATCHES) {
         head.team = now.team;
-        head.limited.blocked = now.blocked;
+        if (CORE_GIVES(&x->c->body.key_set, key_set, blocked))
+            core_key_block_set(x, &head, now.blocked);
     }
+    core_key_keep_origin(m, &head);
     const enum proto_code code = head.team != key->team ? may_move(m, x, key, head.team) : PROTO_OK;
     core_answer(x, code);
     if (code != PROTO_OK)
@@ -329,9 +343,14 @@ static void set_run(struct core_machine *m, struct core_command *x)
     store_key(m, x, &head, &now);
     if (sets_children)
         set_children(m, x, number, now.children);
+    if (!head.limited.blocked && core_key_is_given_up(&head)) {
+        core_apikey_revoke(m, x, number);
+        proto_text_put(&x->after, " revoked");
+    }
 }
 
-const struct core_handler core_handle_key_set = {.check = set_check, .run = set_run};
+const struct core_handler core_handle_key_set = {
+    .check = set_check, .may = set_may, .run = set_run};
 
 /* ---- revoke, rotate ---- */
 static enum proto_code own_key_may(struct core_machine *m, const struct core_command *x)
@@ -392,7 +411,7 @@ static enum proto_code revoke_may(struct core_machine *m, const struct core_comm
     const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, x->who.key);
     if (!key || key->user == 0 || key->expires_us == 0)
         return PROTO_FORBIDDEN;
-    return key->revoked ? PROTO_KEY_REVOKED : PROTO_OK;
+    return core_key_is_given_up(key) ? PROTO_KEY_REVOKED : PROTO_OK;
 }
 
 static void revoke_run(struct core_machine *m, struct core_command *x)
@@ -403,8 +422,14 @@ static void revoke_run(struct core_machine *m, struct core_command *x)
     if (!key)
         return;
     print_key(&x->before, number, key);
-    core_apikey_revoke(m, x, number);
-    proto_text_put(&x->after, "revoked");
+    if (!manages_keys(x) && core_key_block_binds(m, key)) {
+        key->limited.marks |= CORE_MARK_GIVEN_UP;
+        core_touch(m, key);
+        proto_text_put(&x->after, "revoked, block stays");
+    } else {
+        core_apikey_revoke(m, x, number);
+        proto_text_put(&x->after, "revoked");
+    }
     core_answer(x, PROTO_OK);
 }
 
@@ -423,6 +448,10 @@ static void rotate_run(struct core_machine *m, struct core_command *x)
     struct core_apikey *key = live_key(m, x, c->key);
     if (!key)
         return;
+    if (core_key_is_given_up(key)) {
+        core_answer(x, PROTO_KEY_REVOKED);
+        return;
+    }
     if (is_taken(m, &c->secret, c->public)) {
         core_answer(x, PROTO_KEY_EXISTS);
         return;
@@ -438,6 +467,7 @@ static void rotate_run(struct core_machine *m, struct core_command *x)
         old->stale = key->rotations;
         core_touch(m, old);
     }
+    core_key_keep_origin(m, key);
     set_secret(key, &c->secret, c->public);
     core_touch(m, key);
     index_key(m, x, c->key, key->user, &c->secret, c->public);
@@ -486,6 +516,7 @@ static bool key_row(struct page *p, uint32_t number)
                               .env = core_str(key->env, key->env_n),
                               .revoked = key->revoked,
                               .blocked = key->limited.blocked,
+                              .blocked_by = core_key_blocker(key),
                               .expires_us = key->expires_us,
                               .created_us = key->created_us,
                               .spent = key->spent,
@@ -503,6 +534,7 @@ static bool key_row(struct page *p, uint32_t number)
     }
     if (u && !key->revoked) {
         const struct core_standing s = core_key_standing(p->m, &p->q->org, u, key);
+        v.bars_sign_in = core_key_block_binds(p->m, key);
         v.stop = s.stop;
         v.stops_us = core_standing_date(p->m, s);
         struct core_key k;

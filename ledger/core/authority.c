@@ -157,6 +157,8 @@ bool core_authority_may(struct core_machine *m, const struct core_authority *who
         return m->group.level >= PROTO_LEVEL_SIGN_OUT; /* apikey.c: only a key that signs out */
     if (!proto_rights_send(who->rights, kind))
         return false;
+    if (kind == PROTO_CMD_key_set && !(who->rights & PROTO_RIGHT_manage))
+        return m->group.level >= PROTO_LEVEL_LEAD_BLOCKS; /* key_block.c: only a lead's block */
     if (who->login)
         return login_may(m, who->login, c) || owner_sets_zone(m, who, c);
     if (who->child)

@@ -348,7 +348,13 @@ struct core_limited {
      * a list, and CORE_HAS_HAD_BLOCK for a blocked team. Calls look up nothing else. */
     uint8_t has_had;
     uint8_t may_cut; /* a key, from PROTO_LEVEL_CHILDREN on: it may have children and pay tools */
-    uint8_t pad[1];
+    uint8_t marks;   /* a key, from PROTO_LEVEL_LEAD_BLOCKS on: CORE_MARK_* (key_block.h) */
+};
+enum {
+    CORE_MARK_LEAD_BLOCK = 1, /* A lead has set the block. */
+    CORE_MARK_ADMIN_TOO = 2,  /* An admin has repeated the lead's block. */
+    CORE_MARK_GIVEN_UP = 4,   /* The member has revoked the key while it was blocked. */
+    CORE_MARK_SIGN_IN = 8,    /* A sign-in has made the key, whatever its label says now. */
 };
 enum { CORE_HAS_HAD_BLOCK = 1 };
 
@@ -944,7 +950,8 @@ struct core_invite {
     uint32_t item;        /* its mail in the outbox; 0: none */
     uint8_t role, state, mail, note_n;
     uint8_t by_operator;
-    uint8_t pad[3];
+    uint8_t lead, finance; /* from PROTO_LEVEL_INVITE_FLAGS on */
+    uint8_t pad[1];
     char note[PROTO_NAME_MAX];
 };
 

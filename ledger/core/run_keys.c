@@ -6,6 +6,7 @@
 
 #include "ledger/core/apikey.h"
 #include "ledger/core/audit.h"
+#include "ledger/core/key_block.h"
 #include "ledger/core/limit_index.h"
 #include "ledger/core/people/user.h"
 
@@ -42,7 +43,8 @@ static bool is_of_expired_run(struct core_machine *m, const struct core_command 
     if (b->scope != PROTO_SCOPE_key || b->window != PROTO_WINDOW_absolute)
         return false;
     const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, b->subject);
-    return key && !key->revoked && core_apikey_expired(key, core_now_us(m)) && has_run_label(key);
+    return key && !key->revoked && core_apikey_expired(key, core_now_us(m)) && has_run_label(key) &&
+           !core_key_block_binds(m, key);
 }
 
 void core_run_keys_make_room(struct core_machine *m, struct core_command *x)

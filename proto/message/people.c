@@ -11,6 +11,7 @@ PROTO_DEFINE_NAME(proto_invite_state_name, PROTO_INVITE_STATES)
 PROTO_DEFINE_NAME(proto_mail_state_name, PROTO_MAIL_STATES)
 PROTO_DEFINE_NAME(proto_key_stop_name, PROTO_KEY_STOPS)
 PROTO_DEFINE_NAME(proto_sight_name, PROTO_SIGHTS)
+PROTO_DEFINE_NAME(proto_blocker_name, PROTO_BLOCKERS)
 
 const struct proto_stop_words *proto_key_stop_words(uint64_t stop)
 {

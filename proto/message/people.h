@@ -75,6 +75,8 @@ enum {
 /* clang-format on */
 /* These say whose figures a user reads (ledger/core/sight.h). `team` includes the user's own. */
 #define PROTO_SIGHTS(X) X(1, all) X(2, team) X(3, own)
+/* These say who has blocked an API key (ledger/core/key_block.h). */
+#define PROTO_BLOCKERS(X) X(1, admin) X(2, lead)
 
 #define X(number, name) PROTO_SIGN_IN_##name = (number),
 enum proto_sign_in { PROTO_SIGN_INS(X) };
@@ -91,6 +93,9 @@ enum proto_key_stop { PROTO_KEY_STOPS(X) };
 #define X(number, name) PROTO_SIGHT_##name = (number),
 enum proto_sight { PROTO_SIGHTS(X) };
 #undef X
+#define X(number, name) PROTO_BLOCKER_##name = (number),
+enum proto_blocker { PROTO_BLOCKERS(X) };
+#undef X
 
 /* Each of these returns the name of an enum value as a static string, or "?" for an unknown
  * number. */
@@ -99,6 +104,7 @@ const char *proto_invite_state_name(unsigned state);
 const char *proto_mail_state_name(unsigned state);
 const char *proto_key_stop_name(unsigned stop);
 const char *proto_sight_name(unsigned sight);
+const char *proto_blocker_name(unsigned blocker);
 
 /* Holds the error message for an API key or admin token that has stopped working. `cause` says why,
  * and way_out gives the remedy. Both are static strings that begin in lower case and have no full
@@ -125,7 +131,8 @@ const struct proto_stop_words *proto_key_stop_words(uint64_t stop);
  *           can rebuild the link to mail it.
  *   ttl_s   is how long the link is valid. If ttl_s is 0, the org's setting invite_days applies.
  *   mail    asks for the link to be mailed.
- *   shown   records in the audit trail that the link is shown to the inviter. */
+ *   shown   records in the audit trail that the link is shown to the inviter.
+ * `lead` and `finance` are the flags that the person gets on joining, as in member_set. */
 #define PROTO_FIELDS_invite_make(F)                                                                \
     PROTO_PERSON(F)                                                                                \
     F(U8, role, 0)                                                                                 \
@@ -135,7 +142,10 @@ const struct proto_stop_words *proto_key_stop_words(uint64_t stop);
     F(SECRET, secret, 0)                                                                           \
     F(BOOL, mail, 0)                                                                               \
     F(BOOL, shown, 0)                                                                              \
-    F(BOOL, keep, 0)
+    F(BOOL, keep, 0)                                                                               \
+    F(LEVEL, flags, PROTO_LEVEL_INVITE_FLAGS)                                                      \
+    F(BOOL, lead, 0)                                                                               \
+    F(BOOL, finance, 0)
 PROTO_DECLARE(invite_make)
 #define PROTO_FIELDS_invite_revoke(F)                                                              \
     F(U32, invite, 0)                                                                              \
@@ -160,7 +170,8 @@ PROTO_DECLARE(invite_accept)
  *               then get KEY_BLOCKED. Changing `blocked` needs the same rights as changing the
  *               role. Users who try to block or unblock themselves get FORBIDDEN.
  *   move_keys   moves the user's personal keys into the user's team, as key_set moves a shared key.
- *               It counts whatever `given` says.
+ *               It counts whatever `given` says. From PROTO_LEVEL_SIGN_IN_MOVES on, the keys of
+ *               sign-ins follow each change of team without it.
  *   lead        makes the user a lead of the user's team. Without a team, the command gets
  *               TEAM_UNKNOWN. A change of team ends the flag, unless the same command gives it.
  *   finance     lets the user read all spend, with statements and CSV. Leaving ends both flags. */
@@ -383,7 +394,10 @@ PROTO_DECLARE(member_row)
     F(U32, maker, 0)                                                                               \
     F(BIN, maker_address, PROTO_SEALED_ADDRESS_MAX)                                                \
     F(I64, created_us, 0)                                                                          \
-    F(I64, expires_us, 0)
+    F(I64, expires_us, 0)                                                                          \
+    F(LEVEL, flags, PROTO_LEVEL_INVITE_FLAGS)                                                      \
+    F(BOOL, lead, 0)                                                                               \
+    F(BOOL, finance, 0)
 PROTO_DECLARE(invite_row)
 
 /* This row holds an org's settings and counts of users. `title` is the org's display name, which

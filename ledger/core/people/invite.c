@@ -23,6 +23,8 @@ static void print_invite(struct proto_text *t, uint32_t number, const struct cor
     proto_text_put(t, proto_role_name(invite->role));
     proto_text_put(t, " team=");
     proto_text_uint(t, invite->team);
+    proto_text_put(t, invite->lead ? " lead" : "");
+    proto_text_put(t, invite->finance ? " finance" : "");
 }
 
 void core_invite_end(struct core_machine *m, struct core_command *x, uint32_t number,
@@ -92,7 +94,7 @@ static enum proto_code decide(struct core_machine *m, const struct core_command 
     const bool has_org = core_user_find(m, CORE_TABLE_person, &v->person, &ref) != NULL;
     if (x->org->paused == CORE_ORG_DELETED)
         return PROTO_ORG_DELETED;
-    if (core_team_if_live(m, &x->org_id, v->team) != v->team)
+    if (core_team_if_live(m, &x->org_id, v->team) != v->team || (v->lead && v->team == 0))
         return PROTO_TEAM_UNKNOWN;
     if (has_org && proto_uuid_eq(&ref.org, &x->org_id))
         return PROTO_ALREADY_MEMBER;
@@ -127,6 +129,8 @@ static struct core_invite *store(struct core_machine *m, struct core_command *x,
                                    .user = core_authority_person(m, &x->who),
                                    .token = x->who.login ? x->who.login->token : 0,
                                    .role = v->role,
+                                   .lead = v->lead,
+                                   .finance = v->finance,
                                    .state = PROTO_INVITE_pending,
                                    .mail = PROTO_MAIL_none,
                                    .by_operator = x->who.role == PROTO_ROLE_operator};
@@ -212,7 +216,16 @@ uint32_t core_invite_accept(struct core_machine *m, struct core_command *x, uint
         return 0; /* the machine has failed */
     print_invite(&x->before, number, invite);
     core_invite_end(m, x, number, PROTO_INVITE_accepted);
-    return core_user_join(m, &x->org_id, &invite->person, invite->role, invite->team);
+    const uint32_t user =
+        core_user_join(m, &x->org_id, &invite->person, invite->role, invite->team);
+    struct core_user *u = core_user_get(m, &x->org_id, user);
+    if (u && invite->finance) {
+        u->finance = 1;
+        core_touch(m, u);
+    }
+    if (u && invite->lead && u->team != 0) /* The team may have been deleted since. */
+        core_user_set_lead(m, &x->org_id, u, true);
+    return user;
 }
 
 static enum proto_code accept_check(const struct proto_command *c)

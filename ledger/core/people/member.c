@@ -8,6 +8,7 @@
 #include "ledger/core/apikey.h"
 #include "ledger/core/budget_count.h"
 #include "ledger/core/budget_write.h"
+#include "ledger/core/key_block.h"
 #include "ledger/core/lead_raise.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/people/invitation.h"
@@ -34,6 +35,22 @@ bool core_member_is_last_owner(struct core_machine *m, const struct core_command
         others--;
     }
     return others == 0;
+}
+
+void core_member_move(struct core_machine *m, struct core_command *x, uint32_t number,
+                      const struct core_user *u, uint32_t team)
+{
+    if (u->team == team)
+        return;
+    core_budget_change_team(m, x, number, team);
+    if (core_machine_level(m) < PROTO_LEVEL_SIGN_IN_MOVES)
+        return;
+    for (unsigned i = 0; i < u->keys_n; i++) {
+        const struct core_apikey *key =
+            core_get_numbered(m, CORE_TABLE_key, &x->org_id, u->keys[i]);
+        if (key && core_key_is_of_sign_in(key))
+            core_apikey_move(m, x, u->keys[i], team);
+    }
 }
 
 /* ---- set ---- */
@@ -101,7 +118,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
         return;
     }
     core_user_print(&x->before, v->member, u);
-    core_budget_change_team(m, x, v->member, now.team);
+    core_member_move(m, x, v->member, u, now.team);
     u->blocked = now.blocked;
     u->finance = now.finance;
     if (CORE_GIVES(v, member_set, lead))

@@ -19,5 +19,8 @@ void core_member_end_access(struct core_machine *m, struct core_command *x, uint
  * removes the member from their team. */
 void core_member_take_all(struct core_machine *m, struct core_command *x, uint32_t number,
                           struct core_user *u);
+/* Puts user u into a live team, or with 0 into none. The keys of u's sign-ins follow. */
+void core_member_move(struct core_machine *m, struct core_command *x, uint32_t number,
+                      const struct core_user *u, uint32_t team);
 
 #endif

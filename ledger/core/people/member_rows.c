@@ -91,6 +91,8 @@ static bool invite_row(struct page *p, uint32_t number)
     const struct proto_invite_row v = {.invite = number,
                                        .address = core_address_of(p->m, org, &invite->person),
                                        .role = invite->role,
+                                       .lead = invite->lead && team != 0,
+                                       .finance = invite->finance,
                                        .team = team,
                                        .team_name = core_page_name(p, PROTO_SCOPE_team, team),
                                        .state = (uint8_t)state,

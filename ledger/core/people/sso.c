@@ -17,9 +17,9 @@
  * With role rules of which none matches, nobody signs in (SSO_NO_RULE). A user who has the identity
  * then loses all sessions, and the personal keys stop. Rules never make or demote an owner.
  */
-#include "ledger/core/budget_count.h"
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/people/invite.h"
+#include "ledger/core/people/member.h"
 #include "ledger/core/people/scim.h"
 #include "ledger/core/people/site.h"
 #include "ledger/core/people/user.h"
@@ -154,7 +154,7 @@ static void sso_run(struct core_machine *m, struct core_command *x)
     if (v->role_rules && u->role != PROTO_ROLE_owner)
         core_user_set_role(m, &x->org_id, u, v->role);
     if (v->team_rules)
-        core_budget_change_team(m, x, number, v->team);
+        core_member_move(m, x, number, u, v->team);
     if (v->name.n > 0)
         core_user_set_name(m, u, v->name);
     core_session_of_user(m, x, number, u, PROTO_SIGN_IN_sso, &v->secret);
