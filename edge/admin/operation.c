@@ -181,8 +181,10 @@ static void begin(struct admin_call *c, const struct proto_identity *who)
     if (who->sees == PROTO_SIGHT_own || who->sees == PROTO_SIGHT_team)
         note_narrow_sight(c);
     /* Many members call a key "laptop". Who changes only own keys means the own one. */
-    if (c->op->command && !(c->cause.rights & PROTO_RIGHT_manage))
+    if (c->op->command && !(c->cause.rights & PROTO_RIGHT_manage)) {
         t->key_owner = who->member;
+        t->led_team = who->lead ? who->team : 0;
+    }
     if (c->op->org == ADMIN_ORG_NEW)
         t->org = c->command.head.id; /* a retry makes the same one */
     else if (c->op->org == ADMIN_ORG_NONE)
@@ -210,6 +212,7 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
         return;
     }
     admin_cause_row(&c->cause, NULL, PROTO_QUERY_whoami, &row);
+    c->cause.level = ledger_client_level(c->port->ledger);
     c->fresh_us = row.whoami.fresh_us;
     c->sees_providers = admin_sees_providers(c->port->config, &row.whoami);
     if (c->op->query == PROTO_QUERY_whoami && c->sees_providers)

@@ -126,9 +126,35 @@ static void describe(struct admin_call *c)
     yyjson_mut_obj_add_uint(c->doc, c->out, "days", f->days);
 }
 
+/* Returns false if the call has failed. key_create would refuse too, but cannot name the key. */
+static bool check_blocks(struct admin_call *c, const struct ledger_answer *a)
+{
+    const char *forbidden = proto_code_name(PROTO_FORBIDDEN);
+    struct proto_answer rows = *a->answer; /* choose_replaced reads the rows again. */
+    const struct ledger_answer copy = {.answer = &rows};
+    for (union admin_row row; admin_answer_row(&copy, PROTO_QUERY_keys, &row);) {
+        const struct proto_key_row *k = &row.keys;
+        if (!k->bars_sign_in)
+            continue;
+        if (k->blocked_by == PROTO_BLOCKER_lead && k->team != 0)
+            return admin_call_fail(
+                c, 403, forbidden,
+                "a lead has blocked your key '%.*s', so you get no new key: ask a lead of the team "
+                "'%.*s', or an admin, to lift the block",
+                (int)k->label.n, k->label.p, (int)k->team_name.n, k->team_name.p);
+        return admin_call_fail(c, 403, forbidden,
+                               "your key '%.*s' is blocked, so you get no new key: ask an admin to "
+                               "lift the block",
+                               (int)k->label.n, k->label.p);
+    }
+    return true;
+}
+
 static void on_keys(struct admin_call *c, const struct ledger_answer *a)
 {
     const struct confirmation *f = c->own;
+    if (!check_blocks(c, a))
+        return;
     describe(c);
     const uint32_t replaced = choose_replaced(c, a);
     if (!f->confirms)

@@ -11,12 +11,15 @@ const struct admin_field admin_invite_make[] = {
     ADMIN(invite_make, "role", role, NAMED, "what the person may do", .name_of = proto_role_name,
           .words = ADMIN_USER_ROLES, .preset = "member"),
     ADMIN(invite_make, "team", team, TEAM, "the person's team (default:\tnone)"),
+    ADMIN(invite_make, "lead", lead, SWITCH, "the person leads that team"),
+    ADMIN(invite_make, "finance", finance, SWITCH,
+          "the person reads all spend and the statements, and saves CSV"),
     ADMIN(invite_make, "expires_in", ttl_s, SPAN,
           "how long the link works (default:\tthe setting invite_days)",
           .max = PROTO_INVITE_DAYS_MAX * INT64_C(86400)),
     ADMIN(invite_make, "mail", mail, SWITCH, "a courier mails the link", .preset = "yes"),
     ADMIN(invite_make, "keep", keep, FLAG, "do not replace a pending invitation of this address"),
-    ADMIN_UPDATE("change role and team of a member, and keep a pending invitation that has them"),
+    ADMIN_UPDATE("change a member's role, team and flags; keep a pending invitation that has them"),
     {0}};
 
 bool admin_invite_complete(struct admin_reader *r, void *body)
@@ -75,6 +78,8 @@ static const struct admin_field row[] = {
     ADMIN(invite_row, "created", created_us, TIME, NULL, .detail = true),
     ADMIN(invite_row, "expires", expires_us, TIME, NULL),
     ADMIN(invite_row, "log_id", address, SEALED, NULL, .log_id = true, .detail = true),
+    ADMIN_SPARSE(invite_row, lead, SWITCH),
+    ADMIN_SPARSE(invite_row, finance, SWITCH),
     {0}};
 
 static const struct admin_field revoke[] = {

@@ -65,6 +65,8 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(key_row, maker, NUMBER),
     ADMIN_DETAIL(key_row, children, NUMBER),
     ADMIN_DETAIL(key_row, has_children, SWITCH),
+    ADMIN(key_row, "blocked_by", blocked_by, NAMED, NULL, .name_of = proto_blocker_name,
+          .detail = true),
     {0}};
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER, "only the personal keys of this member, or: me"), {0}};
@@ -131,7 +133,9 @@ static const struct admin_operation operations[] = {
     {"list", "Lists the keys of an organisation by their public parts.", .query = PROTO_QUERY_keys,
      .fields = list, .row = row, .rows = "keys"},
     {"set", "Changes what is given of a key. Its text stays as it is.", ADMIN_CHANGE(key_set),
-     .fields = set, .complete = complete_set, .example = "--key notebook --models gpt-4o-mini"},
+     .fields = set, .complete = complete_set,
+     .notes = "A team's lead can block the team's keys, and lift a lead's block.",
+     .example = "--key notebook --models gpt-4o-mini"},
     {"revoke", "Ends a key at once.", .command = PROTO_CMD_key_revoke, .fields = revoke,
      .now = {"revoked", true}, .example = "--key 3 --reason leaked"},
     {"rotate", "Replaces the text of a key. Its budgets, limits and history stay.",

@@ -113,7 +113,8 @@ static const struct admin_field set[] = {
     ADMIN(member_set, "blocked", blocked, SWITCH,
           "the member's keys and tokens are refused, and the member only looks"),
     ADMIN(member_set, "lead", lead, SWITCH,
-          "the member sees the team, gets its alerts, and raises its members' budgets"),
+          "the member sees the team, gets its alerts, blocks its keys, and raises its members' "
+          "budgets"),
     ADMIN(member_set, "finance", finance, SWITCH,
           "the member reads all spend and the statements, and saves CSV"),
     ADMIN_REASON(member_set),
@@ -167,7 +168,8 @@ static const struct admin_operation operations[] = {
     {"set", "Changes a member's role, team, flags or list of models, or blocks the member.",
      ADMIN_CHANGE(member_set), .fields = set, .complete = complete_set,
      .notes = "The change acts at once. The personal keys of a viewer stop, and so do those of "
-              "another team than the member's, unless you give --move-keys.",
+              "another team than the member's, unless you give --move-keys. The key of a sign-in "
+              "always moves with its member.",
      .example = "--member ann@example.com --role viewer"},
     {"remove", "Removes a member, and revokes the member's personal keys.",
      .command = PROTO_CMD_member_remove, .fields = removal, .now = {"removed", true},

@@ -256,6 +256,10 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
     if (level < PROTO_LEVEL_SIGHT && c->head.kind == PROTO_CMD_member_set &&
         (c->body.member_set.lead || c->body.member_set.finance))
         return "leads and finance need feature level 17: run 'holdfastctl cluster upgrade'";
+    if (level < PROTO_LEVEL_INVITE_FLAGS && c->head.kind == PROTO_CMD_invite_make &&
+        (c->body.invite_make.lead || c->body.invite_make.finance))
+        return "inviting a lead or finance needs feature level 18: run 'holdfastctl cluster "
+               "upgrade', or use 'member set' after the person has accepted";
     if (level < PROTO_LEVEL_SIGHT && c->head.kind == PROTO_CMD_people_set &&
         c->body.people_set.members_see != 0)
         return "choosing what members see needs feature level 17: run 'holdfastctl cluster "

@@ -339,9 +339,24 @@ static const char *no_personal_key(const struct admin_cause *c, const struct pro
         return "only an admin gives a key a budget; your budgets as a member count it anyway";
     if (!manages && k->member != 0 && k->member != c->member)
         return "only an admin makes a key for another member";
+    if (!manages && (k->team == 0 || k->team == c->team))
+        return "one of your keys is blocked, so you get no new key: ask a lead of that key's team, "
+               "or an admin, to lift the block";
     return k->team == 0 ? "a viewer gets no personal key"
            : manages    ? "a personal key is in its member's team, and a viewer gets none"
                         : "a personal key is in its member's team: name no team";
+}
+
+static const char *beyond_lead(const struct admin_cause *c, const struct proto_key_set *k)
+{
+    if (c->level != 0 && c->level < PROTO_LEVEL_LEAD_BLOCKS)
+        return "it is a member's, and this needs an admin. A lead can block keys from feature "
+               "level 18 on";
+    if (!proto_key_set_only_blocks(k))
+        return "it is a member's, and this needs an admin. A lead can change only @blocked";
+    if (k->blocked)
+        return "a lead blocks only the keys of their own team, so this needs an admin";
+    return "a lead lifts only a lead's block in their own team, so this needs an admin";
 }
 
 static const char *above_own_role(const struct admin_cause *c)
@@ -362,10 +377,15 @@ static const char *beyond_right(const struct admin_cause *c, const struct proto_
                    : "this setting is the operator's";
     case PROTO_CMD_key_create:
         return no_personal_key(c, &command->body.key_create);
+    case PROTO_CMD_key_set:
+        return c->rights & PROTO_RIGHT_manage ? NULL : beyond_lead(c, &command->body.key_set);
     case PROTO_CMD_child_end:
         return "it is no child of your personal keys, so this needs an admin";
     case PROTO_CMD_key_rotate:
     case PROTO_CMD_key_revoke:
+        if ((c->rights & PROTO_RIGHT_lead) && c->level >= PROTO_LEVEL_LEAD_BLOCKS)
+            return "it is not your personal key, so this needs an admin. A lead stops a key of the "
+                   "team with 'key set --blocked yes'";
         return "it is not your personal key, so this needs an admin";
     case PROTO_CMD_people_set:
         return command->body.people_set.given >> offsetof(struct proto_people_set_nth, key_days) & 1
@@ -600,6 +620,14 @@ static bool short_of(struct refusal *r, const struct proto_short_of *s)
     return say_text(r, " dollars that are available; what is held or granted is not refunded");
 }
 
+static bool names_lead_without_team(const struct proto_command *c)
+{
+    if (c->head.kind == PROTO_CMD_invite_make)
+        return c->body.invite_make.lead && c->body.invite_make.team == 0;
+    return c->head.kind == PROTO_CMD_member_set && c->body.member_set.lead &&
+           c->body.member_set.team == 0;
+}
+
 /* false: the tables have the text. */
 static bool look_closer(struct refusal *r, const struct proto_command *c,
                         const struct proto_result *result)
@@ -617,8 +645,7 @@ static bool look_closer(struct refusal *r, const struct proto_command *c,
     if (result->code == PROTO_MEMBER_UNKNOWN && c->head.kind == PROTO_CMD_key_create &&
         c->body.key_create.member == 0)
         return say_text(r, "@personal needs a member who has signed in; @member names another one");
-    if (result->code == PROTO_TEAM_UNKNOWN && c->head.kind == PROTO_CMD_member_set &&
-        c->body.member_set.lead && c->body.member_set.team == 0)
+    if (result->code == PROTO_TEAM_UNKNOWN && names_lead_without_team(c))
         return say_text(r, "a lead needs a team: give @team, too");
     return result->code == PROTO_MALFORMED ? malformed(r, c) : beyond_own_limit(r, c, result->code);
 }
@@ -646,6 +673,7 @@ void admin_cause_row(struct admin_cause *cause, const struct proto_command *comm
         /* Below level 5 the ledger tells no rights. */
         cause->rights = row->whoami.rights ? row->whoami.rights : proto_role_rights(cause->role);
         cause->member = row->whoami.member;
+        cause->team = row->whoami.team;
         cause->blocked = row->whoami.stop == PROTO_KEY_STOP_blocked;
         cause->invitation = row->whoami.invite != 0;
         cause->org = row->whoami.org;

@@ -25,12 +25,14 @@ struct admin_cause {
     /* `rights` has the sender's permissions (enum proto_right). `member` is the sender's id as a
      * member of the org, or 0 if the credential belongs to no member. */
     uint32_t rights, member;
+    uint32_t team;   /* The sender's team, or 0. */
     bool invitation; /* The sender's credential is an invitation link. */
     bool blocked;    /* The member who owns the credential is blocked. */
     struct proto_uuid org;
     /* `stop` says why the credential has stopped working (enum proto_key_stop). When the ledger
      * refuses a query, it sends this reason in the answer's field `next`. */
     uint64_t stop;
+    uint32_t level; /* The cluster's feature level, or 0 if it is unknown. */
     /* This is the dashboard's URL, or NULL if it is unknown. */
     const char *web_url;
     /* The remaining fields describe the org's budgets. Deleted budgets are left out. */

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import test, { after } from 'node:test';
-import { join, linkIn, startWithPeople } from './lib/people.mjs';
+import { join, linkIn, secretOf, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { Tenant, chat, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { onTerminal } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
@@ -165,6 +165,86 @@ test('a lead\'s raise ends with its cover, and an admin\'s stays', async () => {
     assert.equal(await raisedAfter(() => put(second, '--scope', 'team', '--subject', 'blue')), 2);
     await org.budget('team', 'red', '8', ...MONTHLY);
     assert.equal(await raisedAfter(() => org.ctl('team', 'delete', '--team', 'red')), 2);
+});
+
+test('F102 key set lets a lead block the team\'s keys, and lift only a lead\'s block', async () => {
+    const { org, lead, dev, other } = await company('blocks');
+    const shared = { key: (await org.key('nightly', '--team', 'red')).api_key };
+    const block = (key, blocked, who = lead) => who.send('key/set', { key, blocked });
+    const blocker = async () => (await lead.ok('key/list')).keys.find(({ label }) => label === 'nightly').blocked_by;
+    await org.key('foreign', '--team', 'blue');
+    await org.key('teamless');
+    await spend(org, dev, [200]);
+    await spend(org, other, [200]);
+    for (const key of ['foreign', 'teamless']) {
+        assertRefused(await block(key, true), /only the keys of their own team/);
+    }
+    for (const more of [{ label: 'mine' }, { no_team: true }, { children: 0 }, { expires: 'never' }]) {
+        assertRefused(await lead.send('key/set', { key: 'nightly', blocked: true, ...more }), /can change only blocked/);
+    }
+    assertRefused(await lead.send('key/revoke', { key: 'nightly' }), /key set --blocked yes/);
+
+    await lead.ok('key/set', { key: 'laptop', blocked: true });
+    await spend(org, dev, [401]);
+    await spend(org, other, [200]);
+    assertRefused(await block('laptop', false, dev), /needs an admin/);
+    assertRefused(await dev.send('key/create', { label: 'second' }), /one of your keys is blocked.*ask a lead/);
+    await lead.ok('key/set', { key: 'laptop', blocked: false });
+    await spend(org, dev, [200]);
+    await spend(org, lead, [200]);
+    assert.equal((await block('laptop', true)).code, 'ambiguous');
+
+    await org.ctl('settings', 'set', '--members-see', 'own');
+    assert.equal((await block('foreign', true)).status, 404);
+    await lead.ok('key/set', { key: 'nightly', blocked: true });
+    assert.equal(await blocker(), 'lead');
+    assert.match(await screen(org, 'key list'), /blocked by a lead/);
+    await org.ctl('key', 'set', '--key', 'nightly', '--blocked', 'yes');
+    await lead.ok('key/set', { key: 'nightly', blocked: true });
+    assert.equal(await blocker(), 'admin');
+    assertRefused(await block('nightly', false), /lifts only a lead's block/);
+    await spend(org, shared, [401]);
+    await org.ctl('key', 'set', '--key', 'nightly', '--blocked', 'no');
+    assert.equal(await blocker(), null);
+    await spend(org, shared, [200]);
+});
+
+test('F102 key create never calls a personal key shared', async () => {
+    const { lead, dev } = await company('truth');
+    const admin = await join(cluster, 'truth', 'admin@truth.example', 'admin');
+    for (const [who, request] of [[lead, { team: 'red' }], [dev, {}], [admin, { member: dev.email }]]) {
+        const made = await who.ok('key/create', { ...request, personal: false });
+        assert.equal(made.personal, true);
+        assert.match(made.notice, /this key is personal/);
+    }
+    const shared = await admin.ok('key/create', { team: 'red', personal: false });
+    assert.deepEqual([shared.personal, shared.notice], [false, undefined]);
+});
+
+test('F102 member invite names a lead or finance, and member import only warns', async () => {
+    const { org, lead } = await company('flags');
+    const admin = await join(cluster, 'flags', 'admin@flags.example', 'admin');
+    const email = 'new@flags.example';
+    const update = (...args) => org.ctl('member', 'invite', '--update', '--email', email, ...args);
+    const terms = (row) => [row.team_name, row.lead, row.finance];
+    const invited = async () => terms((await admin.ok('invite/list')).invites[0]);
+    assertRefused(await lead.send('member/invite', { email, team: 'red', lead: true }), /needs an admin/);
+    assert.match((await admin.send('member/invite', { email, lead: true })).text, /a lead needs a team/);
+
+    assert.doesNotMatch((await admin.send('member/import', { csv: `email,lead email\n${email},${lead.email}\n` })).text, /flags\. /);
+    const imported = await admin.ok('member/import', { csv: `email,team,Team Lead\n${email},red,yes\n`, send: true });
+    assert.match(imported.notice, /an import grants no flags/);
+    assert.deepEqual(await invited(), ['red', false, false]);
+    assert.match((await admin.send('member/set', { member: email, lead: true })).text, /member invite --update --email/);
+
+    await update('--lead', 'yes');
+    const { link } = await update('--finance', 'yes');
+    assert.deepEqual(await invited(), ['red', true, true]);
+    assert.match(await screen(org, 'invite list'), /lead.*finance/);
+    const person = signedIn(url, await stranger(url).send('invite/accept', { token: secretOf(link) }));
+    assert.deepEqual(terms(await person.ok('whoami')), ['red', true, true]);
+    await update('--team', 'blue', '--lead', 'yes');
+    assert.deepEqual(terms(await person.ok('whoami')), ['blue', true, true]);
 });
 
 test('members and their budgets are listed by team', async () => {

@@ -10,6 +10,7 @@ import { startProvider } from './lib/oidc.mjs';
 import { join, linkIn, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { freePorts, temporary } from './lib/place.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
 
 const GRANT = 'urn:ietf:params:oauth:grant-type:device_code';
 const DISCOVERY = '/.well-known/oauth-authorization-server';
@@ -131,6 +132,72 @@ test('F97_a_viewer_and_a_blocked_or_removed_member_get_no_key', async () => {
         assert.equal((await confirm(person, grant)).status, status);
         assert.deepEqual([(await poll(grant)).error, (await poll(earlier)).error], ['authorization_pending', 'access_denied']);
     }
+});
+
+/** Makes a team with a lead and a developer, who has signed in. */
+async function team(name) {
+    await acme.ctl('team', 'create', '--name', name);
+    const lead = await join(cluster, 'acme', `lead@${name}.example`, 'member', ['--team', name]);
+    await acme.ctl('member', 'set', '--member', lead.email, '--lead', 'yes');
+    const dev = await join(cluster, 'acme', `dev@${name}.example`, 'member', ['--team', name]);
+    return { lead, dev, ...await signIn(dev) };
+}
+
+async function assertBarred(person, advice) {
+    const grant = await start();
+    for (const answer of [await person.send('terminal/show', { ticket: grant.ticket }), await confirm(person, grant)]) {
+        assert.equal(answer.status, 403);
+        assert.match(answer.json.error.message, advice);
+    }
+    assert.equal((await poll(grant)).access_token, undefined);
+}
+
+const childOf = async (key) => JSON.parse((await post(cluster.edgeUrl(1), key, { budget: '1' }, { path: '/v1/keys' })).body).api_key;
+
+test('F102 sign-in gives no key after a lead\'s block, even after a sign-out or a move', async () => {
+    const { lead, dev, key, label } = await team('red');
+    const { lead: nextLead } = await team('blue');
+    const child = await childOf(key);
+    await lead.ok('key/set', { key: label, blocked: true });
+    assert.deepEqual([errorOf(await call(key)).code, errorOf(await call(child)).code], ['key_blocked', 'key_blocked']);
+    await assertBarred(dev, /a lead has blocked your key 'sign-in-laptop-.*ask a lead of the team 'red'/);
+
+    assert.equal((await revoke(key)).status, 200);
+    await acme.ctl('member', 'set', '--member', dev.email, '--team', 'blue');
+    await assertBarred(dev, /ask a lead of the team 'blue'/);
+    assert.equal((await lead.send('key/set', { key: label, blocked: false })).status, 403);
+    await nextLead.ok('key/set', { key: label, blocked: false });
+    assert.equal(errorOf(await call(key)).code, 'key_revoked');
+    assert.equal((await call((await signIn(dev)).key)).status, 200);
+});
+
+test('F102 sign-in gives no key after an admin\'s block, even after rotation, expiry and revocation', async () => {
+    const { dev, label } = await team('green');
+    await acme.ctl('key', 'set', '--key', label, '--blocked', 'yes');
+    const { api_key: rotated } = await dev.ok('key/rotate', { key: label });
+    assert.equal(errorOf(await call(rotated)).code, 'key_blocked');
+    await acme.ctl('key', 'set', '--key', label, '--expires', '1s');
+    await until('the key has expired', async () => errorOf(await call(rotated)).code === 'key_expired');
+    await assertBarred(dev, /is blocked.*ask an admin/);
+    assert.match((await dev.ok('key/revoke', { key: label })).notice, /until its block is lifted/);
+    await assertBarred(dev, /is blocked.*ask an admin/);
+
+    await dev.ok('key/create', { label: 'by-hand' });
+    await acme.ctl('key', 'set', '--key', 'by-hand', '--blocked', 'yes');
+    await acme.ctl('key', 'revoke', '--key', label);
+    assert.equal((await call((await signIn(dev)).key)).status, 200);
+});
+
+test('F102 member set moves a sign-in\'s key under the new team\'s budget, and no other key', async () => {
+    const { dev, key } = await team('old');
+    const [child, { api_key: lasting }] = [await childOf(key), await dev.ok('key/create', { label: 'sign-in-by-hand' })];
+    await acme.ctl('team', 'create', '--name', 'new');
+    await acme.budget('team', 'new', '0.015');
+    await acme.ctl('member', 'set', '--member', dev.email, '--team', 'new');
+    assert.deepEqual([(await call(key)).status, (await call(key)).status], [200, 402]);
+    assert.deepEqual([(await call(child)).status, errorOf(await call(lasting)).code], [401, 'key_stopped']);
+    await acme.ctl('member', 'set', '--member', dev.email, '--no-team');
+    assert.equal((await call(key)).status, 200);
 });
 
 test('F97_repeated_sign_ins_replace_only_their_own_oldest_key', async () => {

@@ -179,6 +179,16 @@ test('role and team follow the claims', async () => {
     refused(await attempt('cat', staff, { name: 'spare' }), 'sso_config', /the organisation 'nobody'/);
 });
 
+test('F102 an SSO rule moves a sign-in\'s key with its member', async () => {
+    const mover = await signIn('mover', { groups: ['staff', 'ml'] });
+    const made = await mover.ok('key/create', {});
+    await acme.ctl('key', 'set', '--key', `${made.key}`, '--label', `sign-in-laptop-${made.public.slice(-6)}`);
+    await mover.ok('key/create', {});
+    await signIn('mover', { groups: ['staff', 'data'] });
+    const { keys } = await mover.ok('key/list?member=me');
+    assert.deepEqual(keys.map((key) => [key.team_name, key.stopped]), [['Data Platform', null], ['research', 'team']]);
+});
+
 test('without a rule the keys stop and the sessions end, until a rule matches again', async () => {
     const dan = await signIn('dan', staff);
     const { api_key: key } = await dan.ok('key/create', { label: 'laptop' });

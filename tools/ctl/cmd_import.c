@@ -69,7 +69,8 @@ static void tell_people(struct ctl *c, bool sent)
     }
     if (read.n > 0)
         out_text(c, c->out, "columns", text);
-    if (sent && yyjson_mut_obj_get(c->out, "notice"))
+    yyjson_mut_val *notice = yyjson_mut_obj_get(c->out, "notice");
+    if (sent && notice && !yyjson_mut_equals_str(notice, ADMIN_IMPORT_NO_FLAGS))
         columns[6] = "link";
     c->table = "rows";
     c->columns = columns;

@@ -2,6 +2,7 @@
  * After `member set`: the keys and tokens that do not work with the new role or team, and a
  * lead who cannot act.
  * After `member remove`: the shared keys that the member has made.
+ * After a member's `key revoke`: a block that stays.
  */
 #include "proto/admin/advice/state.h"
 
@@ -98,4 +99,21 @@ bool advice_made_keys(struct admin_advice *a)
         advice_say(a, a->out, "this member has made %u more: see maker_left in 'key list'",
                    a->made_keys - MADE_KEYS_NAMED);
     return true;
+}
+
+static bool tell_kept_block(struct admin_advice *a, const union admin_row *row)
+{
+    if (row->keys.key == a->command.body.key_revoke.key)
+        advice_say(a, a->out,
+                   "this key will never work again, but stays in the list until its block is "
+                   "lifted");
+    return true;
+}
+
+bool advice_kept_block(struct admin_advice *a)
+{
+    const struct proto_query own = {.head = {.kind = PROTO_QUERY_keys, .of = a->task->key_owner}};
+    if (a->op->command != PROTO_CMD_key_revoke || own.head.of == 0 || a->stage++ > 0)
+        return true;
+    return advice_ask(a, &own, tell_kept_block);
 }

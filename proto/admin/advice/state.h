@@ -209,6 +209,8 @@ bool advice_same_models(const struct proto_budget_row *a, const struct proto_bud
 /* Reports the API keys and tokens that have stopped working because a member's role or team has
  * changed. */
 bool advice_stopped(struct admin_advice *a);
+/* Tells a member that revoking a key has not ended its block. */
+bool advice_kept_block(struct admin_advice *a);
 /* Names the shared keys that a removed member has made. */
 bool advice_made_keys(struct admin_advice *a);
 

@@ -27,6 +27,7 @@ struct admin_import {
     uint32_t team[ADMIN_SHEET_ROWS_MAX];
     bool set_aside[ADMIN_SHEET_ROWS_MAX]; /* the file itself says to skip the row */
     bool job_titles;                      /* most cells of the role column are no roles */
+    bool has_flags;                       /* the file has a column such as `lead` */
     uint8_t gives;                        /* the highest role that the sender may give */
     bool operator, stale;                 /* the sender is the operator; has an old session */
     uint32_t left;                        /* invitations that the org may still send today */
@@ -62,6 +63,7 @@ static bool read_sheet(struct admin_reader *r, void *body)
         return admin_refuse(r, "csv", ": %s", sheet.why);
     return yyjson_mut_obj_put(r->object, yyjson_mut_str(r->doc, "csv"), rows) &&
            yyjson_mut_obj_add_val(r->doc, r->object, "columns", sheet.columns) &&
+           yyjson_mut_obj_add_bool(r->doc, r->object, "has_flags", sheet.has_flags) &&
            admin_needs_vault(r, "csv");
 }
 
@@ -319,6 +321,8 @@ static void sum_up(struct admin_task *t)
     }
     if (admin_no_invitation_mail(&im->courier, im->reader->shows_links, notice))
         yyjson_mut_obj_add_strcpy(doc, t->out, "notice", notice);
+    if (im->has_flags)
+        admin_add_notice(doc, t->out, ADMIN_IMPORT_NO_FLAGS);
 }
 
 static void send_row(struct admin_task *t)
@@ -394,6 +398,7 @@ static void begin(struct admin_task *t)
     im->reader = r;
     im->rows = yyjson_mut_obj_remove_key(r->object, "csv");
     im->columns = yyjson_mut_obj_remove_key(r->object, "columns");
+    im->has_flags = yyjson_mut_get_bool(yyjson_mut_obj_remove_key(r->object, "has_flags"));
     im->teams = yyjson_mut_arr(r->doc);
     im->iterator = yyjson_mut_arr_iter_with(im->rows);
     im->job_titles = yyjson_mut_obj_get(im->columns, "role") && !admin_member(r, "role_column") &&

@@ -329,6 +329,8 @@ yyjson_mut_val *admin_sheet_read(yyjson_mut_doc *doc, struct proto_str text,
         (void)snprintf(sheet->why, sizeof sheet->why, "out of memory");
     const bool usable = people && is_usable(&g, yyjson_mut_arr_size(people), sheet->why);
     sheet->columns = columns_of(doc, &g);
+    for (size_t i = 1; usable && g.head && i <= g.head->cells; i++)
+        sheet->has_flags |= sheet_names_flag(admin_csv_cell(g.head, i));
     admin_csv_close(&csv);
     free(plain);
     return usable ? people : NULL;

@@ -130,6 +130,13 @@ struct sheet_name sheet_name_of(const char *cell)
                                0};
 }
 
+bool sheet_names_flag(const char *cell)
+{
+    char word[WORD_MAX];
+    word_of(cell, "([", word);
+    return has_part(word, "lead finance ") && is_made_of(word, "lead leader finance team is s ");
+}
+
 /* Whether the cell has a date that is not surely after today (UTC). 03/04/2027 must be so in both
  * readings. A cell without a number, or with only zeros, has no date. */
 static bool has_ended(const char *cell, const char *word, int64_t now_us)

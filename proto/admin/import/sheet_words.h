@@ -36,6 +36,8 @@ struct sheet_name {
 };
 
 struct sheet_name sheet_name_of(const char *cell);
+/* Returns whether a column of this name seems to give the flag `lead` or `finance`. */
+bool sheet_names_flag(const char *cell);
 bool sheet_says_left(enum sheet_kind kind, const char *cell, int64_t now_us);
 
 #endif

@@ -43,11 +43,22 @@ static void explain_star(struct admin_task *t)
                        t->lookup.what, t->noun->name);
 }
 
+static void explain_invitee(struct admin_task *t)
+{
+    const size_t n = strlen(t->why);
+    if (t->op && t->op->command == PROTO_CMD_member_set && t->lookup.query == PROTO_QUERY_members)
+        (void)snprintf(t->why + n, sizeof t->why - n,
+                       ". Until a person accepts, 'member invite --update --email ADDRESS' changes "
+                       "role, team, lead and finance, and replaces the link");
+}
+
 static void end_lookup(struct admin_task *t)
 {
     t->error = admin_lookup_end(&t->lookup, t->why);
-    if (t->error && t->lookup.hits == 0)
+    if (t->error && t->lookup.hits == 0) {
         explain_star(t);
+        explain_invitee(t);
+    }
     if (t->error)
         t->status = t->lookup.hits > 0 ? 409 : 404;
     else if (t->lookup.kind == ADMIN_UUID)
@@ -80,12 +91,33 @@ static void look_up_invitee(struct admin_task *t)
         end_lookup(t);
 }
 
+static bool compare_key_of_team(struct admin_task *t, const union admin_row *row)
+{
+    return row->keys.team != t->led_team || compare_name(t, row);
+}
+
+/* A key that the lead sees is found, so that the ledger can say why the lead may not change it. */
+static void look_up_any_key(struct admin_task *t)
+{
+    const struct admin_lookup *l = &t->lookup;
+    const struct proto_query q = {.head.kind = PROTO_QUERY_keys};
+    if (t->led_team != 0 && l->hits == 0 && l->dead == 0 && l->same_number == 0)
+        admin_task_ask(t, &q, compare_name, end_lookup);
+    else
+        end_lookup(t);
+}
+
 void admin_task_look_up(struct admin_task *t)
 {
     struct proto_query q = {.head = {.kind = t->lookup.query, .name = t->lookup.name}};
-    if (t->lookup.kind == ADMIN_KEY)
+    if (t->lookup.kind != ADMIN_KEY) {
+        admin_task_ask(t, &q, compare_name, look_up_invitee);
+    } else if (t->led_team != 0 && t->op->command == PROTO_CMD_key_set) {
+        admin_task_ask(t, &q, compare_key_of_team, look_up_any_key);
+    } else {
         q.head.of = t->key_owner;
-    admin_task_ask(t, &q, compare_name, look_up_invitee);
+        admin_task_ask(t, &q, compare_name, look_up_any_key);
+    }
 }
 
 /* ---- the budget that a request changes ---- */
@@ -116,10 +148,28 @@ static void lack_budget(struct admin_task *t)
 
 /* ---- the work ---- */
 
+/* An answer repeats its request, but a member's key is personal whatever the request says. */
+static void correct_personal(struct admin_task *t)
+{
+    const struct proto_key_create *k = &t->command->body.key_create;
+    yyjson_mut_doc *doc = t->reader.doc;
+    if (k->personal || (k->member == 0 && t->key_owner == 0))
+        return;
+    const bool asks_for_shared = yyjson_mut_obj_get(t->out, "personal") != NULL;
+    if (asks_for_shared)
+        admin_put(doc, t->out, "personal", yyjson_mut_true(doc));
+    if (asks_for_shared || (k->member == 0 && k->team != 0))
+        admin_add_notice(doc, t->out,
+                         "this key is personal: it counts in its member's budgets, and is revoked "
+                         "when the member leaves. An admin makes a shared key by naming no member");
+}
+
 static void write_change(struct admin_task *t, const struct proto_result *result)
 {
     admin_update_tell(t);
     admin_write_change(t->out, &t->reader, t->noun, t->op, t->command, result);
+    if (t->op->command == PROTO_CMD_key_create)
+        correct_personal(t);
     admin_advice_begin(t, result);
 }
 

@@ -79,6 +79,9 @@ struct admin_task {
     /* If `key_owner` is not 0, it is a member's id. An API key's label in the request is then
      * looked up only among that member's API keys. */
     uint32_t key_owner;
+    /* `led_team` is the team that this member leads, or 0. A lead's `key set` looks among that
+     * team's keys instead. If a lead's search finds nothing, it is repeated among all keys. */
+    uint32_t led_team;
     /* `shelf` caches the names (such as customers) that calls have used, which the task needs for
      * its notices. It may be NULL. */
     struct admin_shelf *shelf;

@@ -367,6 +367,11 @@ static void inherit_terms(struct admin_task *t, const struct proto_invite_row *o
 {
     yyjson_mut_doc *doc = t->reader.doc;
     yyjson_mut_val *request = t->update->request;
+    const bool moves = is_given(t, "team") && old->team != t->command->body.invite_make.team;
+    if (!is_given(t, "lead") && old->lead && !moves)
+        admin_put(doc, request, "lead", yyjson_mut_true(doc));
+    if (!is_given(t, "finance") && old->finance)
+        admin_put(doc, request, "finance", yyjson_mut_true(doc));
     if (!is_given(t, "role"))
         admin_put_text(doc, request, "role", proto_str_of(proto_role_name(old->role)));
     if (!is_given(t, "team") && old->team != 0)
@@ -380,7 +385,9 @@ static bool see_invitation(struct admin_task *t, const union admin_row *row)
     if (invite->ended)
         return true;
     if ((is_given(t, "role") && invite->role != wanted->role) ||
-        (is_given(t, "team") && invite->team != wanted->team)) {
+        (is_given(t, "team") && invite->team != wanted->team) ||
+        (is_given(t, "lead") && invite->lead != wanted->lead) ||
+        (is_given(t, "finance") && invite->finance != wanted->finance)) {
         inherit_terms(t, invite);
         return false;
     }
@@ -413,6 +420,8 @@ static void change_person(struct admin_task *t)
         admin_put(t->reader.doc, answer, "invite", yyjson_mut_obj_remove_key(answer, "member"));
     else if (!update_compare(t, "expires_in|mail|keep"))
         return;
+    if (t->update->change && t->command->body.invite_make.lead) /* A move would end the flag. */
+        admin_put(t->reader.doc, t->update->change, "lead", yyjson_mut_true(t->reader.doc));
     update_finish(t);
 }
 

@@ -198,6 +198,8 @@ void cells_of_key(const struct screen *s, yyjson_mut_val *row)
         put(s, row, "state", "revoked");
     else if (admin_is_true(row, "blocked"))
         put(s, row, "state", "blocked");
+    if (is(row, "state", "blocked") && is(row, "blocked_by", "lead"))
+        remark(s, row, "blocked by a lead");
     remark_on(s, row, "stopped:", "stopped");
     remark_on(s, row, "stops", "stops");
     remark_on(s, row, "expires", "expires");

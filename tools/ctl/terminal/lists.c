@@ -27,7 +27,7 @@ static const struct view {
     {"guardrails", NULL, "name bound always checks", NULL, cells_of_guardrail},
     {"holds", "ends_by_itself", "hold held key ends_by_itself", "created", cells_of_hold},
     {"invites", NULL, "id=invite email role state mail",
-     "expires team=team_name invited_by mail_failure", NULL},
+     "expires team=team_name invited_by mail_failure", cells_of_member},
     {"items", NULL, "id=item to state attempts next_attempt", "alert owner why", NULL},
     {"keys", "public", "id=key name=label public owner spent_ever=spent state", "env models",
      cells_of_key},
