@@ -9,6 +9,7 @@ import { LOOKS, assertAccessible, launchBrowser, pressButton, titled } from './l
 import { startProvider } from './lib/oidc.mjs';
 import { join, linkIn, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { freePorts, temporary } from './lib/place.mjs';
+import { type } from './lib/receivers.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -98,6 +99,28 @@ test('F97_three_edges_make_one_key, which only the terminal learns', async () =>
     assert.equal(Math.ceil(lifeS / DAY_S), 30);
     assert.deepEqual([(await keysOf(ann)).map(({ label }) => label), await keysOf(bob)], [[shown.label], []]);
     assert.equal((await call(key)).status, 200);
+});
+
+test('F102 a rule on a sign-in\'s key works, and its notice has the command for a rule that lasts', async () => {
+    const person = await member('o\'rule');
+    await signIn(person);
+    const [{ label }] = await keysOf(person);
+    await person.ok('key/create', { label: 'sign-in-by-hand' });
+    const rules = (key) => [
+        ['budget', 'put', '--scope', 'key', '--subject', key, '--limit', '5', '--window', 'daily'],
+        ['limit', 'put', '--scope', 'key', '--subject', key, '--rpm', '7'],
+        ['key', 'set', key, '--models', 'flat,gpt-*'],
+    ];
+    for (const rule of rules(label)) {
+        const [, command] = /next sign-in.*\nfor all of the member's keys: (.*)/.exec((await acme.ctl(...rule)).notice);
+        await type(cluster, command);
+    }
+    const own = async (noun) => (await acme.ctl(noun, 'list'))[`${noun}s`].find(({ email, scope }) => email === person.email && scope !== 'key');
+    assert.deepEqual([(await own('budget')).window, (await own('limit')).rpm, (await own('member')).models], ['daily', 7, ['flat', 'gpt-*']]);
+    assert.match((await acme.ctl('prompt', 'put', '--scope', 'key', '--subject', label, '--text', 'Be brief.')).notice, /--scope org$/);
+    for (const rule of rules('sign-in-by-hand')) {
+        assert.doesNotMatch((await acme.ctl(...rule)).notice ?? '', /next sign-in/);
+    }
 });
 
 test('F97_a_key_signs_out, and does not come back', async () => {

@@ -91,7 +91,7 @@ static advice_part *const parts[] = {read_budget,       advice_same,
                                      miss_webhook,      advice_made_keys,
                                      compare_payments,  advice_binding,
                                      advice_aliases,    advice_kept_block,
-                                     NULL};
+                                     advice_sign_in_key, NULL};
 static advice_part *const preview_parts[] = {
     tell_of_budget,  advice_find_subjects, advice_read_names, advice_tell_names,
     advice_patterns, advice_defaults,      advice_aliases,    NULL};
@@ -177,7 +177,8 @@ bool admin_advises(const struct admin_operation *op)
         PROTO_CMD_customer_unblock, PROTO_CMD_token_create, PROTO_CMD_channel_test,
         PROTO_CMD_channel_confirm,  PROTO_CMD_invite_make,  PROTO_CMD_member_set,
         PROTO_CMD_team_set,         PROTO_CMD_people_set,   PROTO_CMD_member_remove,
-        PROTO_CMD_refund,           PROTO_CMD_chargeback,   PROTO_CMD_key_revoke};
+        PROTO_CMD_refund,           PROTO_CMD_chargeback,   PROTO_CMD_key_revoke,
+        PROTO_CMD_guardrail_bind,   PROTO_CMD_prompt_put};
     static const uint8_t queries[] = {
         PROTO_QUERY_budgets,  PROTO_QUERY_budget, PROTO_QUERY_limits, PROTO_QUERY_customers,
         PROTO_QUERY_keys,     PROTO_QUERY_usage,  PROTO_QUERY_calls,  PROTO_QUERY_facts,

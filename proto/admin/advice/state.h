@@ -204,6 +204,8 @@ bool advice_raise(struct admin_advice *a);
 bool advice_binding(struct admin_advice *a);
 /* Warns if a budget of the scope user names a member's address. */
 bool advice_user(struct admin_advice *a);
+/* Warns of a rule on a sign-in's key, and names the command for the member's rule. */
+bool advice_sign_in_key(struct admin_advice *a);
 bool advice_same_models(const struct proto_budget_row *a, const struct proto_budget_row *b);
 
 /* Reports the API keys and tokens that have stopped working because a member's role or team has
