@@ -38,15 +38,31 @@ static void keep(struct edge_web_config *web, X509 *ca)
     BIO_free(out);
 }
 
+/* Returns the CA beside the certificate if it has signed that certificate, or else NULL. */
+static X509 *own_ca_of(const char *certificate_file)
+{
+    if (certificate_file == NULL)
+        return NULL;
+    X509 *certificate = edge_certificate_read(certificate_file);
+    X509 *ca = read_ca_beside(certificate_file);
+    if (certificate == NULL || ca == NULL || X509_verify(certificate, X509_get0_pubkey(ca)) != 1) {
+        X509_free(ca);
+        ca = NULL;
+    }
+    X509_free(certificate);
+    return ca;
+}
+
 void edge_own_ca_load(struct edge_config *config)
 {
-    if (config->tls_cert == NULL || config->trusted_proxies.n > 0 || config->web.api_ca != NULL)
+    if (config->trusted_proxies.n > 0 || config->web.api_ca != NULL)
         return;
-    X509 *certificate = edge_certificate_read(config->tls_cert);
-    X509 *ca = read_ca_beside(config->tls_cert);
-    if (certificate != NULL && ca != NULL && X509_verify(certificate, X509_get0_pubkey(ca)) == 1)
-        keep(&config->web, ca);
-    X509_free(certificate);
-    X509_free(ca);
+    X509 *of_api = own_ca_of(config->tls_cert);
+    X509 *of_web = own_ca_of(config->web.cert_file);
+    if (of_api != NULL)
+        keep(&config->web, of_api);
+    config->courier.has_own_ca = of_web != NULL;
+    X509_free(of_api);
+    X509_free(of_web);
     ERR_clear_error();
 }

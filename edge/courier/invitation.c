@@ -7,6 +7,10 @@
 
 #include <stdio.h>
 
+static const char certificate_warning[] =
+    " Your browser may warn about the certificate, because this server has its own CA. Your "
+    "administrator can confirm that, and give you the CA's certificate.";
+
 static const char *what_role_may_do(unsigned role)
 {
     switch (role) {
@@ -22,7 +26,7 @@ static const char *what_role_may_do(unsigned role)
 }
 
 void invitation_write(struct letter *l, const struct proto_item_row *r, const struct vault *vault,
-                      const char *url)
+                      const struct courier_config *config)
 {
     char org[LETTER_NAME], name[LETTER_NAME] = "", address[VAULT_TEXT_MAX + 1];
     char opened[VAULT_TEXT_MAX + 1], when[LETTER_TIME], secret[PROTO_OPERATOR_TEXT_LEN + 1];
@@ -38,8 +42,8 @@ void invitation_write(struct letter *l, const struct proto_item_row *r, const st
         (void)snprintf(l->title, sizeof l->title, "You are invited to %s on Holdfast", org);
     (void)snprintf(n->text, sizeof n->text,
                    "%s uses Holdfast for its keys and budgets for language models. Accept this "
-                   "invitation to get your account.",
-                   org);
+                   "invitation to get your account.%s",
+                   org, config->has_own_ca ? certificate_warning : "");
     letter_fact(n, "Organisation", "%s", org);
     if (by_user && name[0] != '\0')
         letter_fact(n, "Invited by", "%s (%s)", name, address);
@@ -50,7 +54,7 @@ void invitation_write(struct letter *l, const struct proto_item_row *r, const st
 
     vault_link(vault, &r->seed, secret);
     l->button = "Accept the invitation";
-    (void)snprintf(l->link, sizeof l->link, "%s/#/invite/%s", url, secret);
+    (void)snprintf(l->link, sizeof l->link, "%s/#/invite/%s", config->url, secret);
     explicit_bzero(secret, sizeof secret);
     (void)snprintf(
         l->sender, sizeof l->sender,

@@ -5,12 +5,13 @@
 #ifndef HOLDFAST_EDGE_COURIER_INVITATION_H
 #define HOLDFAST_EDGE_COURIER_INVITATION_H
 
+#include "edge/courier/config.h"
 #include "edge/courier/letter.h"
 #include "proto/vault.h"
 
-/* Writes the email for the invitation `r` into *l. `url` is the dashboard's URL. l->link contains a
- * secret, so wipe it after use. */
+/* Writes the email for the invitation `r` into *l. l->link contains a secret, so wipe it after
+ * use. */
 void invitation_write(struct letter *l, const struct proto_item_row *r, const struct vault *vault,
-                      const char *url);
+                      const struct courier_config *config);
 
 #endif

@@ -266,7 +266,7 @@ static int send_letter(struct parcel *p)
     message_id(p, id);
     vault_code(&p->sender->secrets.vault, p->rows[0].sealed, code);
     if (p->invite != 0)
-        invitation_write(l, p->rows, &p->sender->secrets.vault, p->sender->config->url);
+        invitation_write(l, p->rows, &p->sender->secrets.vault, p->sender->config);
     else if (p->is_notice)
         notice_write(l, p->rows, p->sender->config->url);
     else
