@@ -19,6 +19,7 @@
 #include "edge/probe/names.h"
 #include "edge/probe/probe.h"
 #include "edge/probe/shared.h"
+#include "edge/probe/test_mail.h"
 #include "edge/recovery.h"
 #include "edge/reload.h"
 #include "edge/reporter.h"
@@ -393,6 +394,26 @@ static int probe(const struct edge_config *config, const struct edge_merged *mer
     return failed > 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
+/* --test-mail */
+static int test_mail(const struct args *args)
+{
+    char error[BASE_CONF_ERROR] = "no memory";
+    if (args_given(args, "check") || args_given(args, "recover"))
+        return args_refuse(args, "--test-mail goes with neither --check nor --recover");
+    base_log_open("holdfast-edge", BASE_LOG_ERROR);
+    (void)signal(SIGPIPE, SIG_IGN);
+    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
+        return fail("libcurl cannot be initialised");
+    const int rc = probe_test_mail(args_text(args, "config"), args_text(args, "test-mail"), error);
+    curl_global_cleanup();
+    if (rc < 0) {
+        args_error(args, "mail", error);
+        return rc == -EIO ? EXIT_FAILURE : ARGS_WRONG;
+    }
+    printf("The mail server has accepted the mail.\n");
+    return EXIT_SUCCESS;
+}
+
 /* --recover */
 static int recover(const struct edge_config *config, const struct args *args)
 {
@@ -421,6 +442,8 @@ static int run(void *ctx, const struct args *args)
         return args_refuse(args, "--model and --timeout need --check --probe");
     if (!args_given(args, "probe") && args_given(args, "strict"))
         return args_refuse(args, "--strict needs --check --probe");
+    if (args_given(args, "test-mail"))
+        return test_mail(args);
     base_log_open("holdfast-edge", BASE_LOG_INFO);
     if (!args_given(args, "check"))
         base_conf_warn_in_log();
@@ -457,6 +480,7 @@ static const struct args_option options[] = {
     {"model", "NAME", .help = "probe only this model or alias", ARGS_TEXT(1, PROTO_NAME_MAX)},
     {"timeout", "SECONDS", .help = "how long the probe waits for one call", ARGS_TIME(100, 3600000),
      .preset = "30"},
+    {"test-mail", "ADDRESS", .help = "send one mail through the server of [courier], and exit"},
     {"recover", "FILE",
      .help = "end the holds of an edge that has died, by its file in state_dir, and exit"},
     {0}};

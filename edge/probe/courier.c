@@ -4,9 +4,9 @@
  */
 #include "edge/probe/services.h"
 
-#include "edge/courier/smtp.h"
 #include "edge/fetch/outbound.h"
 #include "edge/probe/print.h"
+#include "edge/probe/test_mail.h"
 #include "proto/base/url.h"
 
 #include <netdb.h>
@@ -98,44 +98,26 @@ static void find_allowed(const struct courier_config *c)
 
 /* ---- the mail server ---- */
 
-struct dialogue {
-    struct smtp_mail *mail; /* NULL once it has ended. */
-    struct verdict verdict;
-};
-
-static void on_dialogue_end(void *arg, const struct verdict *how)
-{
-    struct dialogue *d = arg;
-    d->verdict = *how;
-    smtp_free(d->mail);
-    d->mail = NULL;
-}
-
 static bool find_mail(const struct probe_services *s)
 {
     struct courier_config config = s->config->courier;
-    struct dialogue d = {.verdict = verdict_failed("out of memory")};
     const struct smtp_order order = {.loop = s->loop,
                                      .config = &config,
                                      .password = config.secrets.smtp_password,
                                      .to = config.from_address,
-                                     .id = "",
-                                     .done = on_dialogue_end,
-                                     .arg = &d};
+                                     .id = ""};
     if (config.smtp == NULL)
         return true;
     config.timeout_ms = MIN(config.timeout_ms, s->timeout_ms);
-    if (smtp_send(&order, &d.mail) == 0)
-        while (d.mail != NULL)
-            uv_run(s->loop, UV_RUN_ONCE);
-    const bool ok = d.verdict.outcome == PROTO_OUTCOME_DONE;
+    const struct verdict verdict = probe_mail(order);
+    const bool ok = verdict.outcome == PROTO_OUTCOME_DONE;
     if (ok)
         probe_print("  ok        mail server     ", "It accepts the sender %s.",
                     config.from_address);
     else
         probe_print("  FAILED    mail server     ",
                     "%s\nFix: check smtp, smtp_user, the password, from and ca in [courier].",
-                    d.verdict.note);
+                    verdict.note);
     return ok;
 }
 

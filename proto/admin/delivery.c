@@ -14,7 +14,8 @@ static const char *const texts[PROTO_COURIER_LAST + 1][2] = {
     [PROTO_COURIER_changing] = {CHANGING, CHANGING},
     [PROTO_COURIER_no_mail] = {"nothing delivers e-mail: no mail server is set up" ASK,
                                "nothing delivers e-mail: the courier has no mail server; set smtp "
-                               "and from in the [courier] section of each edge that has one"},
+                               "and from in the [courier] section of each edge that has one. "
+                               "'holdfastctl mail' does that"},
     [PROTO_COURIER_none] = {NOTHING "no courier is set up" ASK,
                             NOTHING "no courier has run yet; give an edge a [courier] section with "
                                     "vault and a token_file from 'holdfastctl service make'"},

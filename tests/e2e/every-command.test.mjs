@@ -64,7 +64,7 @@ const OTHERS = [
     ['setup --dir people.csv/x', 'files', 'usage'], ['run --dir nowhere', 'not_set_up', 'not_set_up'],
     ['grow --dir nowhere --hosts 127.0.0.1,127.0.0.2,127.0.0.3', 'not_set_up', 'not_set_up'],
     ['backup --dir nowhere', 'not_set_up', 'usage'], ['daily --dir nowhere', 'not_set_up', 'usage'], ['replay --dir nowhere', 'not_set_up', 'usage'],
-    ['expose --show', '', ''],
+    ['expose --show', '', ''], ['mail --dir nowhere --to ann@example.com', 'not_set_up', 'usage'],
     ['completion bash', 'usage', 'usage'], ['completion zsh', 'usage', 'usage'], ['completion fish', 'usage', 'usage'], // They refuse --json.
     ['completion names holdfastctl key revoke', '', ''],
     ['add-edge --dir nowhere --port 7416', 'not_set_up', 'not_set_up'],

@@ -2,7 +2,7 @@
 // `holdfastctl expose` opens the API and the dashboard: with the CA of setup, with the operator's certificate, and
 // behind nginx under a path. The address 127.0.0.9 stands for the machine's name.
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import Anthropic from '@anthropic-ai/sdk';
@@ -12,6 +12,7 @@ import { skipWithoutNginx, startSite } from './lib/nginx.mjs';
 import { startProvider } from './lib/oidc.mjs';
 import { freePorts, program, root, trust } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
+import { MailRelay, setUpMail } from './lib/receivers.mjs';
 import { certificateIn, handshake, replace } from './lib/reload.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, childrenOf, startMock } from './lib/set-up.mjs';
 import { until } from './lib/wait.mjs';
@@ -87,6 +88,46 @@ test('with_the_ca_of_setup', async () => {
     assert.equal((await expose(...args)).edge, 'reloaded');
     assert.deepEqual(childrenOf(keeper.pid), { ...children, 'holdfast-ledger': node });
     assert.equal(certificateIn(join(await growCopy('private'), 'certs/edge-2-web.crt')).checkHost(NAME), NAME);
+});
+
+test('F102 holdfastctl mail keeps only settings that have sent a test, and the running edge uses them', async (t) => {
+    const password = 'a "long" pass; #word', file = join(machine.home, 'password');
+    const relay = await MailRelay.start(t, machine, { user: 'holdfast', password });
+    const original = text('edge.conf');
+    t.after(() => replace(machine.file('edge.conf'), original));
+    const ofGuide = setUpMail.trim().split(/[\s\\]+/).slice(2);
+    const mail = (server, ...more) => tryCtl(...ofGuide.map((word) => (word.startsWith('smtp:') ? server : word)), ...more);
+    const testOnly = () => tryCtl('mail', '--to', 'again@example.com');
+    writeFileSync(file, 'wrong\n');
+    assert.match((await mail(relay.url, '--password-file', file)).stderr, /not sent.*certificate/s);
+    replace(machine.file('edge.conf'), original.replace('[courier]\n', '$&ca = certs/web-ca.crt\n'));
+
+    const state = () => [text('edge.conf'), readdirSync(machine.dir)];
+    const before = state(), children = childrenOf(keeper.pid);
+    assert.match((await testOnly()).stderr, /no mail server is set up/);
+    for (const [args, cause] of [
+        [['127.0.0.1:9'], /expected smtp:/],
+        [['smtp://ann:secret@127.0.0.1:9'], /takes no login/],
+        [[`${relay.url}\nsmtp_plain = true`], /--server/],
+        [[relay.url], /give --password-file/],
+        [['smtp://127.0.0.1:9', '--password-file', file], /nothing was changed.*connect/s],
+        [[relay.url, '--password-file', file], /answered 535 to the login/],
+    ]) {
+        assert.match((await mail(...args)).stderr, cause);
+    }
+    assert.deepEqual(state(), before);
+
+    writeFileSync(file, `${password}\r\n`);
+    const done = await mail(relay.url, '--password-file', file);
+    assert.match(done.stdout, /edge:? +reloaded/, done.stderr);
+    assert.equal(statSync(machine.file('smtp.password')).mode & 0o777, 0o600);
+    assert.equal((await testOnly()).status, 0);
+    assert.deepEqual(relay.mails.map(({ to }) => to).flat(), ['you@example.com', 'again@example.com']);
+    await until('a courier with the mail server', async () => (await machine.ctl('status')).courier === 'ok');
+    await machine.ctl('member', 'invite', '--email', 'new@example.com', '--role', 'member');
+    assert.match((await relay.mailTo('new@example.com')).text, /browser may warn about the certificate/);
+    assert.deepEqual(childrenOf(keeper.pid), children);
+    assert.equal((await machine.ctl('org', 'show')).refusal_mail, true);
 });
 
 test('a_url_that_was_changed_by_hand_is_noticed', async () => {

@@ -2,13 +2,10 @@
 // F46: the dashboard's menu and first steps, as one company meets them after `setup`.
 // HOLDFAST_PICTURES=FOLDER saves a picture of each view.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after, afterEach } from 'node:test';
 import { DESKTOP, LOOKS, assertAccessible, launchBrowser, pageTitles, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
 import { join as joinOrg } from './lib/people.mjs';
-import { program } from './lib/place.mjs';
-import { run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -104,8 +101,7 @@ test('F46_the_pages_show_what_sets_the_mail_server', async () => {
     const lines = await owner.locator('main .snippet code').textContent();
     assert.equal(await owner.getByRole('alert').textContent(), 'Nothing delivers e-mail: no mail server is set up.');
     await look(owner, 'mail-server');
-    writeFileSync(machine.file('mail.conf'), readFileSync(machine.file('edge.conf'), 'utf8').replace(/^\[courier]\n/m, `$&${lines}\n`));
-    await run(program('holdfast-edge'), ['--config', machine.file('mail.conf'), '--check'], { env: { ...machine.env, SMTP_PASSWORD: 'secret' } });
+    await assert.rejects(machine.ctl(...lines.split(/[\s\\]+/).slice(2)), /there is no terminal/);
     await machine.ctl('channel', 'delete', '--channel', 'finance');
 
     await visit(owner, 'Members');

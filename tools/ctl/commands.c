@@ -5,6 +5,7 @@
 
 #include "tools/ctl/apply/commands.h"
 #include "tools/ctl/cmd_completion.h"
+#include "tools/ctl/cmd_mail.h"
 #include "tools/ctl/daily/commands.h"
 #include "tools/ctl/expose/expose.h"
 #include "tools/ctl/provider/provider.h"
@@ -41,7 +42,7 @@ static const struct args_command *const by_hand[] = {
     &cmd_status, &cmd_cluster, &cmd_price,     &cmd_web,      &cmd_uuid,   &cmd_vault,
     &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import,
     &cmd_expose, &cmd_provider, &cmd_export, &cmd_apply, &cmd_completion,
-    &cmd_backup, &cmd_replay, &cmd_daily,
+    &cmd_backup, &cmd_replay, &cmd_daily, &cmd_mail,
     NULL};
 
 static const struct args_exit exits[] = {
@@ -64,6 +65,7 @@ static const struct args_elsewhere elsewhere[] = {
     {"reload", "use 'systemctl reload holdfast-edge', or send SIGHUP to 'holdfastctl run'"},
     {"restore", "see 'holdfast-ledger restore --help'"},
     {"open", "see 'holdfastctl expose --help', and 'holdfastctl web' for the dashboard"},
+    {"smtp", "see 'holdfastctl mail --help'"},
     {"edge", "see 'holdfastctl add-edge --help'"},
     {"version", "use --version"},
     {"logs", "for calls, use 'holdfastctl calls'; for the log, 'journalctl -u holdfast-edge'"},

@@ -17,8 +17,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#define DRAFT ".edge-draft.conf"
-
 enum { EDITS_MAX = 16, START_MS = 30000, POLL_US = 50000 };
 
 /* What edge.conf has beside the addresses. */
@@ -44,6 +42,16 @@ static struct others read_others(const struct expose *e)
     o.courier_repeats_url = url && strcmp(url, e->before.web.url) == 0;
     base_conf_free(conf);
     return o;
+}
+
+bool expose_uses_variables(const struct place *place)
+{
+    return read_others(&(struct expose){.place = *place}).uses_variables;
+}
+
+bool expose_has_grown(const struct place *place, yyjson_mut_val *record)
+{
+    return setup_text(record, "node")[0] || disk_has(place->dir, "certs/edge-2.pem");
 }
 
 /* ---- the files ---- */
@@ -81,6 +89,15 @@ static int write_edge_conf(struct expose *e, const char *as, const char *listen)
     return ini_set(e->c, e->place.dir, "edge.conf", as, edits);
 }
 
+int expose_check_draft(struct ctl *c, const struct place *place)
+{
+    const int rv = owner_run(c, place, "holdfast-edge", "--check", EXPOSE_DRAFT, NULL);
+    if (rv == CTL_OK)
+        return rv;
+    return ctl_fail(c, rv, "config", "nothing was changed, because edge.conf would be wrong. %s",
+                    disk_format("%s", c->error).text);
+}
+
 /* The running edge must not be stopped for a file that it cannot start with. The draft names no
  * certificate yet, so it listens on loopback. */
 static int check_draft(struct expose *e)
@@ -88,17 +105,14 @@ static int check_draft(struct expose *e)
     if (args_given(e->a, "force") || read_others(e).uses_variables)
         return CTL_OK;
     rights_restore_for_top(&e->place);
-    int rv = write_edge_conf(e, DRAFT, "127.0.0.1");
+    int rv = write_edge_conf(e, EXPOSE_DRAFT, "127.0.0.1");
     if (rv == CTL_OK)
-        rv = owner_give_file(e->c, &e->place, disk_path(e->place.dir, DRAFT).text);
+        rv = owner_give_file(e->c, &e->place, disk_path(e->place.dir, EXPOSE_DRAFT).text);
     (void)rights_restore();
     if (rv == CTL_OK)
-        rv = owner_run(e->c, &e->place, "holdfast-edge", "--check", DRAFT, NULL);
-    (void)unlink(disk_path(e->place.dir, DRAFT).text);
-    if (rv == CTL_OK)
-        return rights_lower(e->c, &e->place);
-    return ctl_fail(e->c, rv, "config", "nothing was changed, because edge.conf would be wrong. %s",
-                    disk_format("%s", e->c->error).text);
+        rv = expose_check_draft(e->c, &e->place);
+    (void)unlink(disk_path(e->place.dir, EXPOSE_DRAFT).text);
+    return rv == CTL_OK ? rights_lower(e->c, &e->place) : rv;
 }
 
 static char *read_file(const char *dir, const char *name)
@@ -198,8 +212,7 @@ static void report(struct expose *e, const struct own_edge *edge, const char *do
     struct ctl *c = e->c;
     const struct others others = read_others(e);
     const bool moved = strcmp(e->before.web.url, edge->web.url) != 0;
-    const bool has_grown =
-        setup_text(e->record, "node")[0] || disk_has(e->place.dir, "certs/edge-2.pem");
+    const bool has_grown = expose_has_grown(&e->place, e->record);
     struct disk_path ports = disk_format("Open the port %u in your firewall", e->api_port);
     if (e->has_web)
         ports = disk_format("Open the ports %u and %u in your firewall", e->api_port, e->web_port);
@@ -288,20 +301,26 @@ static int show(struct ctl *c, const struct args *a)
     return CTL_OK;
 }
 
-static int open_place(struct expose *e)
+int expose_open_place(struct ctl *c, const char *dir, struct place *place, yyjson_mut_val **record)
 {
     int lock = -1; /* It is held until the program ends. */
+    int rv = place_find(c, dir, place);
+    if (rv == CTL_OK)
+        rv = place_need_installed(c, place);
+    if (rv == CTL_OK)
+        rv = rights_lower_or_refuse(c, place);
+    if (rv == CTL_OK)
+        rv = place_lock(c, place, &lock);
+    if (rv == CTL_OK)
+        rv = setup_read_record(c, place->dir, record);
+    return rv;
+}
+
+static int open_place(struct expose *e)
+{
     if (args_given(e->a, "url"))
         return ctl_fail(e->c, CTL_USAGE, "usage", "give --host NAME or --proxy URL, and no --url");
-    int rv = place_find(e->c, args_text(e->a, "dir"), &e->place);
-    if (rv == CTL_OK)
-        rv = place_need_installed(e->c, &e->place);
-    if (rv == CTL_OK)
-        rv = rights_lower_or_refuse(e->c, &e->place);
-    if (rv == CTL_OK)
-        rv = place_lock(e->c, &e->place, &lock);
-    if (rv == CTL_OK)
-        rv = setup_read_record(e->c, e->place.dir, &e->record);
+    int rv = expose_open_place(e->c, args_text(e->a, "dir"), &e->place, &e->record);
     if (rv == CTL_OK)
         rv = read_edge(e, &e->before);
     (void)rights_restore();

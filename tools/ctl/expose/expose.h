@@ -10,6 +10,7 @@
 #include "tools/ctl/setup/setup.h"
 
 #define EXPOSE_NGINX_FILE "nginx.conf"
+#define EXPOSE_DRAFT ".edge-draft.conf"
 
 enum expose_mode { EXPOSE_OFF, EXPOSE_TLS, EXPOSE_PROXY };
 
@@ -42,7 +43,18 @@ int expose_read_certificate(struct expose *e);
 int expose_write_certificate(struct expose *e);
 /* nginx.c: writes EXPOSE_NGINX_FILE. */
 int expose_write_nginx(const struct expose *e);
-/* cmd_expose.c: restarts the edge of a setup, and waits for it. *done is false if none runs. */
+
+/* ---- cmd_expose.c, for all commands that change edge.conf ---- */
+/* Finds and locks the installation, and reads the record of its setup. It takes the rights of the
+ * files' owner, so call rights_restore() afterwards. */
+int expose_open_place(struct ctl *c, const char *dir, struct place *place, yyjson_mut_val **record);
+/* Returns whether edge.conf names variables, which only the edge's service may have. */
+bool expose_uses_variables(const struct place *place);
+/* Returns whether other machines have nodes, too. */
+bool expose_has_grown(const struct place *place, yyjson_mut_val *record);
+/* Fails unless the edge accepts the file EXPOSE_DRAFT. */
+int expose_check_draft(struct ctl *c, const struct place *place);
+/* Restarts the edge of a setup, and waits for it. *done is false if none runs. */
 int expose_restart_edge(struct ctl *c, const struct place *place, bool *done);
 
 extern const struct args_command cmd_expose;

@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// What to do when nothing delivers mails or alerts. A test checks that an edge accepts the lines for edge.conf.
+// What to do when nothing delivers mails or alerts. A test checks that holdfastctl accepts the command.
 import { h } from './dom.js';
 import { snippet } from './new-key.js';
 
 /** @import { Me } from '../../answers.ts' */
 
 const ASK = '; ask the operator of Holdfast';
-const LINES = `smtp = smtp://mail.example.com:587
-smtp_user = holdfast
-smtp_password_env = SMTP_PASSWORD
-from = Holdfast <alerts@example.com>`;
+const COMMAND = `sudo holdfastctl mail --server smtp://mail.example.com:587 \\
+  --user holdfast --from alerts@example.com --to you@example.com`;
 
 export const mailServerSteps = () => h('div.fields',
-    h('p', 'On the server, add these lines to ', h('code', '[courier]'), ' in ', h('code', '/etc/holdfast/edge.conf'), ', with your own values:'),
-    snippet('the lines for a mail server', LINES),
-    h('p', 'Write ', h('code', 'SMTP_PASSWORD=…'), ' into ', h('code', '/etc/holdfast/providers.env'), '. Then run ',
-        h('code', 'sudo systemctl restart holdfast-edge'), '.'));
+    h('p', 'On the server, run this command with your own values. It asks for the password, and sends a test mail.'),
+    snippet('the command for a mail server', COMMAND));
 
 /** For a form whose mails need the server. */
 export const mailServerFold = () => h('details', h('summary', 'How to set up a mail server'), mailServerSteps());

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/probe/test_mail.h"
+
+#include "edge/fetch/outbound.h"
+#include "proto/address.h"
+#include "proto/base/clock.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+struct dialogue {
+    struct smtp_mail *mail; /* NULL once it has ended. */
+    struct verdict verdict;
+};
+
+static void on_dialogue_end(void *arg, const struct verdict *how)
+{
+    struct dialogue *d = arg;
+    d->verdict = *how;
+    smtp_free(d->mail);
+    d->mail = NULL;
+}
+
+struct verdict probe_mail(struct smtp_order order)
+{
+    struct dialogue d = {0};
+    order.done = on_dialogue_end;
+    order.arg = &d;
+    const int rc = smtp_send(&order, &d.mail);
+    if (rc < 0)
+        return verdict_failed(strerror(-rc));
+    while (d.mail != NULL)
+        uv_run(order.loop, UV_RUN_ONCE);
+    return d.verdict;
+}
+
+static int fail(int rc, const char *cause, char error[BASE_CONF_ERROR])
+{
+    (void)snprintf(error, BASE_CONF_ERROR, "%s", cause);
+    return rc;
+}
+
+static int send_test(const struct courier_config *config, const char *to,
+                     char error[BASE_CONF_ERROR])
+{
+    static struct letter letter;
+    char id[32];
+    uv_loop_t loop;
+    if (config->smtp == NULL)
+        return fail(-EINVAL, "no mail server is set up: [courier] has no smtp", error);
+    if (uv_loop_init(&loop) < 0)
+        return fail(-EIO, "cannot start an event loop", error);
+    struct letter_note *note = letter_begin(&letter);
+    (void)snprintf(letter.title, sizeof letter.title, "Test: Holdfast can send mail");
+    (void)snprintf(note->text, sizeof note->text,
+                   "Somebody tested the mail server for invitations, sign-in links and alerts. "
+                   "There is nothing to do.");
+    (void)snprintf(id, sizeof id, "test-%" PRId64, base_wall_us());
+    const struct smtp_order order = {.loop = &loop,
+                                     .config = config,
+                                     .password = config->secrets.smtp_password,
+                                     .to = to,
+                                     .id = id,
+                                     .letter = &letter};
+    const struct verdict verdict = probe_mail(order);
+    uv_run(&loop, UV_RUN_DEFAULT); /* The mail's handle closes. */
+    (void)uv_loop_close(&loop);
+    return verdict.outcome == PROTO_OUTCOME_DONE ? 0 : fail(-EIO, verdict.note, error);
+}
+
+int probe_test_mail(const char *path, const char *to, char error[BASE_CONF_ERROR])
+{
+    char address[PROTO_ADDRESS_MAX + 1];
+    struct courier_config config = {0};
+    struct base_outbound outbound = {0};
+    struct base_conf *conf;
+    const char *wrong = address_read(proto_str_of(to), address);
+    if (wrong != NULL)
+        return fail(-EINVAL, wrong, error);
+    int rc = base_conf_load(&conf, path, error);
+    if (rc < 0)
+        return rc;
+    rc = courier_config_read(&config, conf, error);
+    if (rc == 0)
+        rc = base_outbound_read(&outbound, conf, error);
+    if (rc == 0 && fetch_outbound_set(&outbound) < 0)
+        rc = fail(-ENOMEM, "no memory", error);
+    if (rc == 0)
+        rc = send_test(&config, address, error);
+    explicit_bzero(&outbound, sizeof outbound); /* It has the password of the proxy. */
+    courier_config_close(&config);
+    base_conf_free(conf);
+    return rc;
+}

@@ -1,0 +1,225 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/cmd_mail.h"
+
+#include "proto/address.h"
+#include "proto/base/typed.h"
+#include "tools/ctl/expose/expose.h"
+#include "tools/ctl/grow/handover.h"
+#include "tools/ctl/host/ask.h"
+#include "tools/ctl/host/ini.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/rights.h"
+
+#include <unistd.h>
+
+#define PASSWORD "smtp.password"
+#define PASSWORD_DRAFT ".smtp-draft.password"
+
+struct mail {
+    struct ctl *c;
+    const struct args *a;
+    struct place place;
+    yyjson_mut_val *record; /* The record of the setup. */
+    char to[PROTO_ADDRESS_MAX + 1];
+    char password[ASK_LINE_MAX]; /* "": the server needs no login. */
+};
+
+/* ---- the input ---- */
+
+/* Returns NULL if the flags fit together. */
+static const char *fault_of_flags(const struct args *a)
+{
+    const char *server = args_text(a, "server");
+    if (args_given(a, "url"))
+        return "run this command on the edge's machine, without --url";
+    if (args_given(a, "password-file") && !args_given(a, "user"))
+        return "--password-file needs --user";
+    if (server == NULL) {
+        if (args_given(a, "from") || args_given(a, "user") || args_given(a, "plain"))
+            return "--from, --user and --plain need --server";
+        return NULL;
+    }
+    if (strchr(server, '@') != NULL)
+        return "--server takes no login: give --user, and the command asks for the password";
+    if (strncmp(server, "smtp://", 7) != 0 && strncmp(server, "smtps://", 8) != 0)
+        return "--server: expected smtp://HOST:587 for STARTTLS, or smtps://HOST:465 for TLS";
+    if (!args_given(a, "from"))
+        return "--server needs --from, as 'Holdfast <alerts@example.com>'";
+    return NULL;
+}
+
+static int read_flags(struct mail *m)
+{
+    const char *fault = fault_of_flags(m->a);
+    if (fault != NULL)
+        return ctl_fail(m->c, CTL_USAGE, "usage", "%s", fault);
+    fault = address_read(proto_str_of(args_text(m->a, "to")), m->to);
+    if (fault != NULL)
+        return ctl_fail(m->c, CTL_USAGE, "usage", "--to: %s", fault);
+    return CTL_OK;
+}
+
+static int read_password(struct mail *m)
+{
+    char why[BASE_TYPED_WHY];
+    const char *path = args_text(m->a, "password-file");
+    if (!args_given(m->a, "user"))
+        return CTL_OK;
+    if (path != NULL) {
+        const char *file = strcmp(path, "-") == 0 ? "/dev/stdin" : path;
+        char *text = base_typed_read(file, sizeof m->password - 1, NULL, why);
+        if (text == NULL)
+            return ctl_fail(m->c, CTL_USAGE, "usage", "%s: %s", path, why);
+        (void)snprintf(m->password, sizeof m->password, "%.*s", (int)strcspn(text, "\r\n"), text);
+        base_typed_free(text);
+    } else if (!ask_is_possible()) {
+        return ctl_fail(m->c, CTL_USAGE, "usage", "there is no terminal: give --password-file");
+    } else if (!ask_password("Password at the mail server", m->password)) {
+        m->password[0] = '\0';
+    }
+    if (m->password[0] == '\0')
+        return ctl_fail(m->c, CTL_USAGE, "usage", "the password is empty");
+    return CTL_OK;
+}
+
+static int open_place(struct mail *m)
+{
+    const int rv = expose_open_place(m->c, args_text(m->a, "dir"), &m->place, &m->record);
+    (void)rights_restore();
+    if (rv == CTL_OK && disk_has(m->place.dir, PLACE_EDGE_ONLY))
+        return ctl_fail(m->c, CTL_USAGE, "usage",
+                        "an added edge sends no mail: run this command on a machine with a node");
+    return rv;
+}
+
+/* ---- the files ---- */
+
+static int write_password(struct mail *m, const char *name)
+{
+    const int rv = disk_write(m->c, m->place.dir, name, m->password, 0600);
+    return rv == CTL_OK ? owner_give_file(m->c, &m->place, disk_path(m->place.dir, name).text) : rv;
+}
+
+/* Writes edge.conf with the new settings to `conf`. Call rights_restore() afterwards. */
+static int write_files(struct mail *m, const char *conf, const char *password_file)
+{
+    const char *user = args_text(m->a, "user");
+    const struct ini_edit edits[] = {
+        {"courier", "from", args_text(m->a, "from")},
+        {"courier", "smtp_plain", args_given(m->a, "plain") ? "true" : NULL},
+        {"courier", "smtp_password_env", NULL},
+        {"courier", "smtp_password_file", user ? password_file : NULL},
+        {"courier", "smtp_user", user},
+        {"courier", "smtp", args_text(m->a, "server")},
+        {0}};
+    int rv = rights_lower(m->c, &m->place);
+    rights_restore_for_top(&m->place);
+    if (rv == CTL_OK && user != NULL)
+        rv = write_password(m, password_file);
+    return rv == CTL_OK ? ini_set(m->c, m->place.dir, "edge.conf", conf, edits) : rv;
+}
+
+/* ---- the command ---- */
+
+static int send_test(struct mail *m, const char *conf)
+{
+    static const char prefix[] = "holdfast-edge: ";
+    char said[CHILD_TAIL_MAX];
+    const struct disk_path edge = disk_path(m->place.bin, "holdfast-edge");
+    const struct disk_path file = disk_path(m->place.dir, conf);
+    const char *argv[] = {edge.text, "--config", file.text, "--test-mail", m->to, NULL};
+    const int status = child_run(argv, owner_of(&m->place), said);
+    if (status == 0)
+        return CTL_OK;
+    const char *cause = said;
+    if (strncmp(cause, prefix, strlen(prefix)) == 0)
+        cause += strlen(prefix);
+    return ctl_fail(m->c, status == ARGS_WRONG ? CTL_USAGE : CTL_UNAVAILABLE, "mail",
+                    "the test mail was not sent, and nothing was changed: %s", cause);
+}
+
+static int try_draft(struct mail *m)
+{
+    const struct disk_path draft = disk_path(m->place.dir, EXPOSE_DRAFT);
+    int rv = write_files(m, EXPOSE_DRAFT, PASSWORD_DRAFT);
+    if (rv == CTL_OK)
+        rv = owner_give_file(m->c, &m->place, draft.text);
+    const bool can_check = !expose_uses_variables(&m->place);
+    (void)rights_restore();
+    if (rv == CTL_OK)
+        rv = send_test(m, EXPOSE_DRAFT);
+    if (rv == CTL_OK && can_check) /* A fault in another section would make the reload fail. */
+        rv = expose_check_draft(m->c, &m->place);
+    (void)unlink(draft.text);
+    (void)unlink(disk_path(m->place.dir, PASSWORD_DRAFT).text);
+    return rv;
+}
+
+static void report(struct mail *m, bool reloaded)
+{
+    const bool has_grown = expose_has_grown(&m->place, m->record);
+    out_text(m->c, m->c->out, "server", args_text(m->a, "server"));
+    out_text(m->c, m->c->out, "edge", reloaded ? "reloaded" : "not_reloaded");
+    yyjson_mut_val *next = out_list(m->c, "next");
+    handover_step(m->c, next, "Look for the test mail, also in the spam folder");
+    if (!reloaded)
+        handover_step(m->c, next, "Start or reload the edge");
+    if (has_grown)
+        handover_step(m->c, next,
+                      "Repeat this command on each other machine that has a node, because any of "
+                      "their edges may be the one that delivers");
+}
+
+static int set_up(struct mail *m)
+{
+    bool reloaded = false;
+    int rv = read_password(m);
+    if (rv == CTL_OK)
+        rv = try_draft(m);
+    if (rv == CTL_OK)
+        rv = write_files(m, "edge.conf", PASSWORD);
+    (void)rights_restore();
+    explicit_bzero(m->password, sizeof m->password);
+    if (rv == CTL_OK && setup_reload_edge(m->c, &m->place, &reloaded) != CTL_OK)
+        rv = ctl_fail(m->c, CTL_UNAVAILABLE, "failed",
+                      "edge.conf has the mail server, but the edge was not reloaded: restart it");
+    if (rv == CTL_OK)
+        report(m, reloaded);
+    return rv;
+}
+
+static int run(void *ctx, const struct args *a)
+{
+    struct mail m = {.c = ctx, .a = a};
+    int rv = read_flags(&m);
+    if (rv == CTL_OK)
+        rv = open_place(&m);
+    if (rv == CTL_OK)
+        rv = args_given(a, "server") ? set_up(&m) : send_test(&m, "edge.conf");
+    if (rv == CTL_OK)
+        out_text(m.c, m.c->out, "test_sent_to", m.to);
+    return rv;
+}
+
+static const struct args_option options[] = {
+    {"to", "ADDRESS", .help = "who gets the test mail", .required = true},
+    {"server", "URL", .help = "smtp://HOST:587 with STARTTLS, or smtps://HOST:465 with TLS",
+     ARGS_TEXT(1, 250)},
+    {"from", "SENDER", .help = "the sender, as 'Holdfast <alerts@example.com>'", ARGS_TEXT(1, 250)},
+    {"user", "NAME", .help = "log in with this name; the command asks for the password",
+     ARGS_TEXT(1, 250)},
+    {"password-file", "FILE", .help = "its first line is the password; -: standard input"},
+    {"plain", .help = "use no TLS, for a relay on this machine"},
+    {PLACE_DIR_OPTION},
+    {0}};
+const struct args_command cmd_mail = {
+    .name = "mail",
+    .summary = "Sets up the mail server, and sends a test.",
+    .run = run,
+    .options = options,
+    .notes = "If the server accepts the test mail, the command changes edge.conf on this machine, "
+             "and reloads the edge. With --to alone, it only tests the present settings. See "
+             "docs/guides/alerts.md.",
+    .example = "holdfastctl mail --server smtp://mail.example.com:587 --user holdfast "
+               "--from alerts@example.com --to you@example.com\n"
+               "holdfastctl mail --to you@example.com"};
