@@ -25,19 +25,28 @@
     /* These two go to the operator's org. name: the provider. */                                  \
     X(12, provider_failing) /* most of its calls have failed for five minutes. label: why */       \
     X(13, provider_healthy)                                                                        \
-    /* This one goes only to the member, by mail. Its fields are those of `budget`. */             \
+    /* This one is about a member, and is only mailed. Its fields are those of `budget`. */        \
     X(14, own_budget)                                                                              \
     /* These two go to the operator's org. label, name: the line's kind and subject. */            \
     X(15, trouble) /* a line about the cluster stays in the list of attention.h */                 \
-    X(16, trouble_ended)
+    X(16, trouble_ended)                                                                           \
+    /* These two go only to people, by mail. Their fields are those of `budget`. */                \
+    X(17, refusal) /* a budget has refused a call; for a member's budget, see own_budget */        \
+    X(18, raised)  /* a member's budget was raised to `limit` */
 #define PROTO_CHANNELS(X) X(1, email) X(2, slack) X(3, teams) X(4, webhook)
 
 #define X(number, name) PROTO_ALERT_##name = number,
-enum proto_alert { PROTO_ALERTS(X) PROTO_ALERT_LAST = 16 };
+enum proto_alert { PROTO_ALERTS(X) PROTO_ALERT_LAST = 18 };
 #undef X
 #define X(number, name) PROTO_CHANNEL_##name = number,
 enum proto_channel { PROTO_CHANNELS(X) PROTO_CHANNEL_LAST = 4 };
 #undef X
+
+/* Returns whether the alert asks its reader to raise a budget that has refused a call. */
+static inline bool proto_alert_is_refusal(unsigned kind, bool refused)
+{
+    return kind == PROTO_ALERT_refusal || (kind == PROTO_ALERT_own_budget && refused);
+}
 
 /* How an attempt to deliver ended. */
 enum proto_outcome {

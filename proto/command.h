@@ -163,7 +163,8 @@ enum { PROTO_NEW_NAMES = 100000 };              /* a day */
     F(BOOL, provisional_prices, 0)                                                                 \
     F(STR, models, PROTO_LIST_MAX)                                                                 \
     F(LEVEL, ceilings, PROTO_LEVEL_CEILING)                                                        \
-    F(U8, ceiling, 0)
+    F(U8, ceiling, 0)                                                                              \
+    F(BOOL, refusal_mail, 0)
 PROTO_DECLARE(org_create)
 #define PROTO_FIELDS_org_set(F) PROTO_FIELDS_org_create(F)
 PROTO_DECLARE(org_set)

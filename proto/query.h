@@ -235,7 +235,8 @@ PROTO_DECLARE(identity)
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
     F(I64, set_aside, 0)                                                                           \
     F(LEVEL, ceilings, PROTO_LEVEL_CEILING)                                                        \
-    F(U8, ceiling, 0)
+    F(U8, ceiling, 0)                                                                              \
+    F(BOOL, refusal_mail, 0)
 PROTO_DECLARE(org_row)
 
 #define PROTO_FIELDS_team_row(F)                                                                   \
@@ -542,7 +543,8 @@ PROTO_DECLARE(alert_row)
  * stop: not 0: the item tells the user `owner` of a stop at expires_us, for this cause (enum
  * proto_key_stop). The alert's fields are 0. keys, tokens: what stops then.
  * led_team: the name of the team as whose lead `owner` gets the alert, or empty.
- * lead_may_raise: the member's team has a lead, who may raise this budget. */
+ * lead_may_raise: the member's team has a lead, who may raise this budget.
+ * role: with `owner`, that user's role, if the user gets a refusal as an admin or owner. */
 #define PROTO_FIELDS_item_row(F)                                                                   \
     F(U32, item, 0)                                                                                \
     F(UUID, org, 0)                                                                                \

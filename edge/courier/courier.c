@@ -484,12 +484,13 @@ static void end_read(void *arg)
 static void begin_read(struct courier *c)
 {
     c->due = reading_of(c, PROTO_QUERY_outbox);
-    /* The levels bring invitations, owners, notices, further kinds of alerts, and leads. */
+    /* The levels bring invitations, owners, notices, further kinds of alerts, leads and refusals. */
     const uint32_t level = ledger_client_level(c->ledger);
     c->due.query.of = (uint32_t)((level >= PROTO_LEVEL_PEOPLE) + (level >= PROTO_LEVEL_BILLING) +
                                  (level >= PROTO_LEVEL_LEAVERS) + (level >= PROTO_LEVEL_TOPUP) +
                                  (level >= PROTO_LEVEL_MAKERS) + (level >= PROTO_LEVEL_ATTENTION) +
-                                 (level >= PROTO_LEVEL_TROUBLE) + (level >= PROTO_LEVEL_LEADS));
+                                 (level >= PROTO_LEVEL_TROUBLE) + (level >= PROTO_LEVEL_LEADS) +
+                                 (level >= PROTO_LEVEL_REFUSAL_MAIL));
     c->due.on_row = take;
     c->due.on_end = end_read;
     c->due.arg = c;

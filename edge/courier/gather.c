@@ -17,7 +17,8 @@ bool gather_belongs(const struct proto_item_row *first, const struct proto_item_
 {
     if (gather_is_old(first) || gather_is_old(r))
         return gather_is_old(first) && gather_is_old(r);
-    return (r->kind == PROTO_ALERT_budget || r->kind == PROTO_ALERT_forecast) &&
+    const bool refuses_names = r->kind == PROTO_ALERT_refusal && r->subject == 0;
+    return (r->kind == PROTO_ALERT_budget || r->kind == PROTO_ALERT_forecast || refuses_names) &&
            r->kind == first->kind && r->budget == first->budget && r->attempts == first->attempts;
 }
 

@@ -8,6 +8,7 @@
 #include "proto/message/attention.h"
 #include "proto/message/billing.h"
 #include "proto/money.h"
+#include "proto/role.h"
 #include "proto/text/printed.h"
 
 #include <ctype.h>
@@ -139,12 +140,18 @@ static void which(const struct proto_item_row *r, char out[LETTER_NAME])
         snprintf(out, LETTER_NAME, "the %s budget", proto_window_name(r->window));
 }
 
+static bool is_for_admin(const struct proto_item_row *r)
+{
+    return r->owner != 0 && r->role != PROTO_ROLE_none;
+}
+
 /* Says who can raise the budget. `condition` begins the sentence. */
 static void advise(struct letter_note *n, const struct proto_item_row *r, const char *condition)
 {
-    if (!r->lead_may_raise)
-        say(n, "%s, ask an administrator to raise the limit of budget %u.", condition,
-            (unsigned)r->budget);
+    if (is_for_admin(r))
+        say(n, "%s, you can raise this budget.", condition);
+    else if (!r->lead_may_raise)
+        say(n, "%s, ask an administrator to raise this budget.", condition);
     else if (r->led_team.n > 0)
         say(n, "%s, you can raise this budget until it renews. The team's budget still applies.",
             condition);
@@ -196,16 +203,24 @@ static bool is_about_colleague(const struct proto_item_row *r)
     return r->kind == PROTO_ALERT_own_budget && r->owner != r->subject;
 }
 
+static bool is_about_reader(const struct proto_item_row *r)
+{
+    return r->scope == PROTO_SCOPE_member && r->owner == r->subject && r->budget != 0;
+}
+
 static void write_own_title(struct letter_note *n, const struct proto_item_row *r)
 {
-    char name[LETTER_NAME], who[LETTER_NAME];
+    char name[LETTER_NAME], who[LETTER_NAME], limit[MONEY_TEXT];
     const unsigned percent = r->percent;
     which(r, name);
     whose(r, who);
     const char *own = name + strlen("the ");
-    if (is_about_colleague(r) && r->refused)
+    if (r->kind == PROTO_ALERT_raised)
+        snprintf(n->title, sizeof n->title, "Your %s was raised to %s", own,
+                 dollars(r->limit, limit));
+    else if (!is_about_reader(r) && r->refused)
         snprintf(n->title, sizeof n->title, "%s: %s has refused a call", who, name);
-    else if (is_about_colleague(r))
+    else if (!is_about_reader(r))
         snprintf(n->title, sizeof n->title, "%s: %u%% of %s is spent", who, percent, name);
     else if (r->refused)
         snprintf(n->title, sizeof n->title, "Your %s has refused a call", own);
@@ -219,9 +234,12 @@ static void write_own_budget(struct letter_note *n, const struct proto_item_row 
     dollars(r->limit, limit);
     n->percent = r->percent;
     write_own_title(n, r);
-    if (r->refused) {
+    if (r->kind == PROTO_ALERT_raised) {
+        say(n, "The new limit applies at once%s. Other budgets still apply.",
+            r->reset_us > 0 ? ", and lasts until the budget renews" : "");
+    } else if (r->refused) {
         say(n, "The call could cost more than is left.");
-        advise(n, r, is_about_colleague(r) ? "If more may be spent" : "If you need more");
+        advise(n, r, is_about_reader(r) ? "If you need more" : "If more may be spent");
     } else {
         explain(n, r, limit, "");
     }
@@ -323,15 +341,16 @@ bool letter_is_about_payment(const struct proto_item_row *r)
 static bool needs_budget_link(const struct proto_item_row *r)
 {
     if (r->kind == PROTO_ALERT_own_budget)
-        return r->led_team.n > 0;
-    return r->kind == PROTO_ALERT_budget || r->kind == PROTO_ALERT_forecast;
+        return r->led_team.n > 0 || is_for_admin(r);
+    return r->kind == PROTO_ALERT_budget || r->kind == PROTO_ALERT_forecast ||
+           r->kind == PROTO_ALERT_refusal;
 }
 
 /* The link grants nothing: the page asks for a sign-in. It names the org, because the operator reads
  * the alerts of several. */
 static void link_budget(struct letter *l, const struct proto_item_row *r, const char *web_url)
 {
-    const bool may_raise = r->owner == 0 || r->lead_may_raise;
+    const bool may_raise = r->owner == 0 || r->lead_may_raise || is_for_admin(r);
     char org[PROTO_UUID_TEXT];
     proto_uuid_print(&r->org, org);
     if (l->n == 1 && r->scope == PROTO_SCOPE_member && may_raise) {
@@ -348,7 +367,8 @@ static void link_budget(struct letter *l, const struct proto_item_row *r, const 
 static void add_command(struct letter_note *n, const struct proto_item_row *r)
 {
     const bool has_names = r->scope != PROTO_SCOPE_org && r->subject == 0;
-    if (r->kind != PROTO_ALERT_budget || r->owner != 0 || r->mode == PROTO_MODE_alert_only)
+    const bool is_for_channel = r->kind == PROTO_ALERT_budget && r->owner == 0;
+    if (!(is_for_channel || is_for_admin(r)) || r->mode == PROTO_MODE_alert_only)
         return;
     letter_fact(n, "Command", "holdfastctl budget raise --org %s --budget %u --by AMOUNT",
                 proto_uuid_string(&r->org).text, (unsigned)r->budget);
@@ -501,7 +521,8 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
         write_trouble(n, r);
     else if (r->kind == PROTO_ALERT_trouble_ended)
         write_trouble_ended(n, r);
-    else if (r->kind == PROTO_ALERT_own_budget)
+    else if (r->kind == PROTO_ALERT_own_budget || r->kind == PROTO_ALERT_refusal ||
+             r->kind == PROTO_ALERT_raised)
         write_own_budget(n, r);
     else if (r->kind == PROTO_ALERT_confirm)
         write_confirm(n, r, code != NULL ? code : "");
@@ -511,7 +532,10 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
         letter_fact(n, "Team", "%.*s", (int)r->led_team.n, r->led_team.p);
     if (r->kind != PROTO_ALERT_confirm)
         letter_fact(n, "Time", "%s", letter_time(r->time_us, when));
-    if (r->last)
+    if (r->last && proto_alert_is_refusal(r->kind, r->refused))
+        letter_fact(n, "Note",
+                    "No more such refusals are mailed today. The page Budgets shows all.");
+    else if (r->last)
         letter_fact(n, "Note",
                     "This is the last alert of this day. 'holdfastctl alert list' shows all.");
 }
@@ -522,8 +546,11 @@ static const char *why_mailed(const struct proto_item_row *r)
         return "";
     if (r->kind == PROTO_ALERT_maker_left)
         return " You get it because you are an owner or admin.";
-    if (r->kind == PROTO_ALERT_own_budget && !is_about_colleague(r))
+    if (is_about_reader(r))
         return " You get it because this budget is yours.";
+    if (is_for_admin(r) && r->led_team.n == 0)
+        return " You get it because you are an owner or admin. "
+               "You can turn these mails off on the page Settings.";
     if (r->budget != 0)
         return " You get it because you are the team's lead.";
     return " You get it because you are an owner.";
@@ -548,7 +575,8 @@ static bool same_rule(const struct proto_item_row *rows, unsigned n)
     for (unsigned i = 1; i < n; i++)
         if (rows[i].kind != rows[0].kind || rows[i].budget != rows[0].budget)
             return false;
-    return rows[0].kind == PROTO_ALERT_budget || rows[0].kind == PROTO_ALERT_forecast;
+    return rows[0].kind == PROTO_ALERT_budget || rows[0].kind == PROTO_ALERT_forecast ||
+           rows[0].kind == PROTO_ALERT_refusal;
 }
 
 static void write_head(struct letter *l, const struct proto_item_row *rows, unsigned n,

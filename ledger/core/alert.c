@@ -71,7 +71,8 @@ static bool store(struct core_machine *m, const struct proto_uuid *org_id, struc
     *stored = *a;
     stored->time_us = core_now_us(m);
     stored->keep_until_us = m->at.clock_us + CORE_ALERT_KEEP_US;
-    stored->last = is_counted && org->alerts_today == CORE_ALERTS_MAX;
+    if (is_counted && org->alerts_today == CORE_ALERTS_MAX)
+        stored->last = true;
     return true;
 }
 
@@ -97,19 +98,63 @@ bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, s
     if (!store(m, org_id, org, a))
         return false;
     send(m, org_id, org, channel);
-    mail_leads(m, org_id, org, a, 0);
+    const bool has_own_mail = org->refusal_mail && a->kind == PROTO_ALERT_budget && a->refused;
+    if (!has_own_mail)
+        mail_leads(m, org_id, org, a, 0);
     return true;
+}
+
+/* Returns the member who gets this alert about their own budget, or 0. */
+static uint32_t mailed_member(struct core_machine *m, const struct proto_uuid *org_id,
+                              const struct core_alert *a)
+{
+    if (a->kind == PROTO_ALERT_raised ||
+        (a->kind == PROTO_ALERT_own_budget && core_people_get(m, org_id)->budget_mails))
+        return a->subject;
+    return 0;
+}
+
+static void mail_member_and_leads(struct core_machine *m, const struct proto_uuid *org_id,
+                                  struct core_org *org, const struct core_alert *a)
+{
+    const uint32_t member = mailed_member(m, org_id, a);
+    if (member != 0)
+        core_outbox_add_for_owner(m, org_id, org, org->alerts, member);
+    mail_leads(m, org_id, org, a, member);
 }
 
 void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a)
 {
-    if (!store(m, org_id, org, a))
+    if (store(m, org_id, org, a))
+        mail_member_and_leads(m, org_id, org, a);
+}
+
+bool core_alert_is_for_admin(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_alert *a, uint32_t user)
+{
+    const struct core_org *org = core_org_get(m, org_id);
+    if (!org || !org->refusal_mail || !proto_alert_is_refusal(a->kind, a->refused))
+        return false;
+    const struct core_user *u = core_user_get(m, org_id, user);
+    return u && (u->role == PROTO_ROLE_owner || u->role == PROTO_ROLE_admin);
+}
+
+void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_alert *a)
+{
+    const uint32_t users = core_people_get(m, org_id)->users, member = mailed_member(m, org_id, a);
+    uint32_t admins[CORE_OWNERS_TOLD], n = 0;
+    for (uint32_t user = 1; user <= users && n < CORE_OWNERS_TOLD; user++)
+        if (user != member && core_alert_is_for_admin(m, org_id, a, user) &&
+            !core_alert_is_for_lead(m, org_id, a, user))
+            admins[n++] = user;
+    const bool has_reader = n > 0 || member != 0 || core_alert_led_team(m, org_id, a) != 0;
+    if (!has_reader || !store(m, org_id, org, a))
         return;
-    const uint32_t member = core_people_get(m, org_id)->budget_mails ? a->subject : 0;
-    if (member != 0)
-        core_outbox_add_for_owner(m, org_id, org, org->alerts, member);
-    mail_leads(m, org_id, org, a, member);
+    mail_member_and_leads(m, org_id, org, a);
+    for (uint32_t i = 0; i < n; i++)
+        core_outbox_add_for_owner(m, org_id, org, org->alerts, admins[i]);
 }
 
 uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org)

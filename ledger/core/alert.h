@@ -26,9 +26,16 @@ static inline const struct core_alert *core_alert_get(struct core_machine *m,
 bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       const struct core_alert *a, uint32_t channel);
 /* Writes an alert about a member, which no channel gets. It is mailed to the leads of the member's
- * team, and to the member if the org has turned on budget_mails. */
+ * team, and to the member if the org has turned on budget_mails. A raise goes only to the member. */
 void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
+/* Writes a refusal that only an admin can end. It is mailed like core_alert_member, and to the
+ * CORE_OWNERS_TOLD owners and admins who joined first. Without any reader, nothing is written. */
+void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_alert *a);
+/* Returns whether the alert is a refusal that this user may get as an owner or admin. */
+bool core_alert_is_for_admin(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_alert *a, uint32_t user);
 uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org);
 /* Returns whether an alert on a trouble, or on its end, could be written at this time. */
 bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_uuid *org_id,
@@ -36,7 +43,7 @@ bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_
 /* Whether the alert may be mailed to a user with this role. */
 static inline bool core_alert_is_for(const struct core_alert *a, unsigned role)
 {
-    if (a->kind == PROTO_ALERT_own_budget)
+    if (a->kind == PROTO_ALERT_own_budget || a->kind == PROTO_ALERT_raised)
         return role != PROTO_ROLE_none;
     return role == PROTO_ROLE_owner ||
            (role == PROTO_ROLE_admin && a->kind == PROTO_ALERT_maker_left);

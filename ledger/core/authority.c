@@ -108,6 +108,14 @@ static bool is_link(const struct core_login *login)
     return login->kind == CORE_LOGIN_LINK || login->kind == CORE_LOGIN_USED_LINK;
 }
 
+static bool sets_only_alerts(const struct core_machine *m, const struct proto_org_set *v)
+{
+    uint32_t allowed = 1u << offsetof(struct proto_org_set_nth, low_balance);
+    if (m->group.level >= PROTO_LEVEL_REFUSAL_MAIL)
+        allowed |= 1u << offsetof(struct proto_org_set_nth, refusal_mail);
+    return v->given != 0 && (v->given & ~allowed) == 0;
+}
+
 /* What a login may do of all that its role may. */
 static bool login_may(const struct core_machine *m, const struct core_login *login,
                       const struct proto_command *c)
@@ -127,8 +135,7 @@ static bool login_may(const struct core_machine *m, const struct core_login *log
         return login->user != 0 /* token.c says NOT_FRESH */ ||
                (login->token == 0 && m->at.clock_us < login->made_us + CORE_FRESH_US);
     case PROTO_CMD_org_set: /* the other settings are the operator's terms */
-        return login->role == PROTO_ROLE_operator ||
-               c->body.org_set.given == 1u << offsetof(struct proto_org_set_nth, low_balance);
+        return login->role == PROTO_ROLE_operator || sets_only_alerts(m, &c->body.org_set);
     default:
         return !proto_needs_operator_token(c->head.kind);
     }

@@ -7,8 +7,9 @@
 #include "ledger/core/counter.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/name.h"
-#include "ledger/core/threshold.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/refusal_mail.h"
+#include "ledger/core/threshold.h"
 #include "proto/family.h"
 
 #include <errno.h>
@@ -552,9 +553,14 @@ void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,
 {
     if (x->r->shape != PROTO_SHAPE_refused)
         return;
-    for (uint32_t i = 0; i < matches->n; i++)
-        if (has_refused(&matches->e[i], &x->r->body.refused) && matches->e[i].counter)
-            core_threshold_refused(m, x, &matches->e[i].ref, matches->e[i].counter);
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        if (!has_refused(match, &x->r->body.refused))
+            continue;
+        core_mail_refusal(m, x, match);
+        if (match->counter)
+            core_threshold_refused(m, x, &match->ref, match->counter);
+    }
 }
 
 /* ---- counters ---- */

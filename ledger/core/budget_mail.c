@@ -5,7 +5,7 @@
 #include "ledger/core/lead_alert.h"
 #include "ledger/core/people/user.h"
 
-static enum core_mailed step_of(const struct core_alert *a)
+enum core_mailed core_mail_step(const struct core_alert *a)
 {
     if (a->percent < CORE_MAIL_PERCENT)
         return a->refused ? CORE_MAILED_LARGE_CALL : CORE_MAILED_NOTHING;
@@ -16,7 +16,7 @@ bool core_budget_mail_is_due(struct core_machine *m, const struct proto_uuid *or
                              const struct core_org *org, const struct core_counter *c,
                              const struct core_alert *a)
 {
-    if (step_of(a) <= c->mailed || core_alerts_today(m, org) >= CORE_MAIL_ALERTS_MAX)
+    if (core_mail_step(a) <= c->mailed || core_alerts_today(m, org) >= CORE_MAIL_ALERTS_MAX)
         return false;
     return core_people_get(m, org_id)->budget_mails || core_alert_led_team(m, org_id, a) != 0;
 }
@@ -27,7 +27,7 @@ void core_budget_mail(struct core_machine *m, const struct proto_uuid *org_id, s
     if (c->mailed >= CORE_MAILED_WARNING && a->percent < CORE_MAIL_REARM_PERCENT)
         c->mailed = CORE_MAILED_NOTHING;
     if (core_budget_mail_is_due(m, org_id, org, c, a)) {
-        c->mailed = (uint8_t)step_of(a);
+        c->mailed = (uint8_t)core_mail_step(a);
         core_alert_member(m, org_id, org, a);
     }
     core_touch(m, c);

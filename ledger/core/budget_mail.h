@@ -2,6 +2,7 @@
  * Mails members about their own budgets, which have the scope `member`, if the org has turned on
  * budget_mails. The leads of the member's team get these mails in either case.
  * The budget's thresholds play no part, and no channel gets these alerts.
+ * In an org with refusal_mail, refusal_mail.h decides when a refusal is mailed.
  *
  * A counter goes through the steps of enum core_mailed, and each step is mailed at most once. It
  * starts again in a new window, and when a raise takes it well below CORE_MAIL_PERCENT.
@@ -27,6 +28,7 @@ enum core_mailed {
 };
 
 /* `a` describes the counter: its `percent` is spent, and `refused` says that a call was refused. */
+enum core_mailed core_mail_step(const struct core_alert *a);
 bool core_budget_mail_is_due(struct core_machine *m, const struct proto_uuid *org_id,
                              const struct core_org *org, const struct core_counter *c,
                              const struct core_alert *a);

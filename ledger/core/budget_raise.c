@@ -9,6 +9,7 @@
 #include "ledger/core/handler.h"
 #include "ledger/core/lead_raise.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/refusal_mail.h"
 
 static enum proto_code raise_check(const struct proto_command *c)
 {
@@ -87,11 +88,14 @@ static void raise_run(struct core_machine *m, struct core_command *x)
     }
     print_raise(&x->before, &match);
     struct core_counter *counter = core_budget_use(m, &x->org_id, &match);
-    if (is_by_lead(x) && c->amount > counter->raised)
+    const bool is_higher = c->amount > counter->raised;
+    if (is_by_lead(x) && is_higher)
         core_budget_mail_rearm(counter);
     counter->raised = c->amount;
     counter->raised_by_lead = by_lead;
     counter->revision = 0; /* the next reserve finds what 100 % is now (threshold.h) */
+    if (is_higher)
+        core_mail_raise(m, x, &match);
     print_raise(&x->after, &match);
     core_answer(x, PROTO_OK);
 }

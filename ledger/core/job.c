@@ -62,6 +62,8 @@ static bool owner_ends(struct core_machine *m, const struct proto_uuid *org,
 {
     const struct core_user *u = core_user_get(m, org, item->channel);
     const struct core_alert *a = core_alert_get(m, org, item->alert);
+    if (a && core_alert_is_for_admin(m, org, a, item->channel))
+        return false;
     if (a && core_alert_needs_lead(a, item->channel))
         return !core_alert_is_for_lead(m, org, a, item->channel);
     return !a || !u || !core_alert_is_for(a, u->role);

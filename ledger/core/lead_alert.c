@@ -5,7 +5,8 @@
 
 static bool is_of_budget(const struct core_alert *a, enum proto_scope scope)
 {
-    return a->scope == scope && (a->kind == PROTO_ALERT_budget || a->kind == PROTO_ALERT_forecast);
+    return a->scope == scope && (a->kind == PROTO_ALERT_budget || a->kind == PROTO_ALERT_forecast ||
+                                 a->kind == PROTO_ALERT_refusal);
 }
 
 uint32_t core_alert_led_team(struct core_machine *m, const struct proto_uuid *org,
@@ -39,5 +40,7 @@ bool core_alert_needs_lead(const struct core_alert *a, uint32_t user)
 {
     if (a->kind == PROTO_ALERT_own_budget)
         return a->subject != user;
+    if (a->kind == PROTO_ALERT_refusal)
+        return true;
     return is_of_budget(a, PROTO_SCOPE_team) || is_of_budget(a, PROTO_SCOPE_key);
 }

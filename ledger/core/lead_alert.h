@@ -14,7 +14,8 @@ uint32_t core_alert_led_team(struct core_machine *m, const struct proto_uuid *or
 /* Returns whether the user is one of those leads. */
 bool core_alert_is_for_lead(struct core_machine *m, const struct proto_uuid *org,
                             const struct core_alert *a, uint32_t user);
-/* Returns whether a mail of this alert to this user can only be for a lead. */
+/* Returns whether a mail of this alert to this user can only be for a lead, apart from
+ * core_alert_is_for_admin. */
 bool core_alert_needs_lead(const struct core_alert *a, uint32_t user);
 
 #endif

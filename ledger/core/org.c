@@ -153,6 +153,15 @@ static void print_org(struct core_machine *m, struct proto_text *t, const struct
         proto_text_put(t, " ceiling=strict");
 }
 
+/* The default depends on the org's age, so the audit trail names this setting when it changes. */
+static void print_refusal_mail(struct core_command *x, bool before)
+{
+    if (before == (x->org->refusal_mail != 0))
+        return;
+    proto_text_put(&x->before, before ? " refusal_mail=yes" : " refusal_mail=no");
+    proto_text_put(&x->after, before ? " refusal_mail=no" : " refusal_mail=yes");
+}
+
 /* c->name may be a view of o->name. */
 static void fill_org(struct core_org *o, const struct proto_org_create *c)
 {
@@ -172,6 +181,7 @@ static void fill_org(struct core_org *o, const struct proto_org_create *c)
     o->low_balance = c->low_balance;
     o->credit_line = c->credit_line;
     o->provisional_prices = c->provisional_prices;
+    o->refusal_mail = c->refusal_mail;
     o->name_n = (uint8_t)c->name.n;
     memcpy(o->name, name, sizeof name);
 }
@@ -195,6 +205,7 @@ static struct proto_org_create settings(const struct core_org *o)
                                      .credit_line = o->credit_line,
                                      .provisional_prices = o->provisional_prices,
                                      .ceiling = o->ceiling,
+                                     .refusal_mail = o->refusal_mail,
                                      .utc_offset = o->utc_offset};
 }
 
@@ -253,6 +264,7 @@ static void make(struct core_machine *m, struct core_command *x, const struct pr
     x->org->all_months = core_machine_level(m) >= PROTO_LEVEL_BILLING;
     core_calendar_start(m, x->org, s);
     fill_org(x->org, s);
+    x->org->refusal_mail = core_machine_level(m) >= PROTO_LEVEL_REFUSAL_MAIL;
     x->org->low_told = s->low_balance > 0; /* nobody need hear that it begins with nothing */
     core_key_number(&k, CORE_TABLE_org_number, x->org->number);
     struct proto_uuid *id = core_put(m, &k, sizeof *id);
@@ -288,6 +300,7 @@ static void create_run(struct core_machine *m, struct core_command *x)
 static void set_run(struct core_machine *m, struct core_command *x)
 {
     struct proto_org_create s = settings(x->org);
+    const bool mailed_refusals = s.refusal_mail;
     print_org(m, &x->before, x->org);
     proto_org_create_merge(&s, fields(x->c));
     if (s.credit_line > 0 && core_topup_state(core_billing_get(m, &x->org_id)) != PROTO_TOPUP_off) {
@@ -309,6 +322,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
     set_ceiling(m, x, s.ceiling);
     core_touch(m, x->org);
     print_org(m, &x->after, x->org);
+    print_refusal_mail(x, mailed_refusals);
     if (CORE_GIVES(fields(x->c), org_set, models))
         core_list_set(m, x, PROTO_LIST_operator, 0, s.models);
     core_answer(x, PROTO_OK);

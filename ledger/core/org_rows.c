@@ -40,6 +40,7 @@ static bool org_row(struct page *p, const struct proto_uuid *id, const struct co
                               .allow_unbounded = o->allow_unbounded,
                               .provisional_prices = o->provisional_prices,
                               .ceiling = o->ceiling,
+                              .refusal_mail = o->refusal_mail,
                               .revision = o->revision,
                               .models = core_list_get(p->m, id, PROTO_LIST_operator, 0),
                               .unconfirmed_s = o->unconfirmed_s,

@@ -149,6 +149,8 @@ static bool to_owner(struct page *p, const struct core_outbox_item *item, struct
 /* An older courier would send a later kind of alert as a test, so that waits for a newer courier. */
 static bool courier_knows(uint32_t of, unsigned kind)
 {
+    if (kind >= PROTO_ALERT_refusal)
+        return of >= 9;
     if (kind >= PROTO_ALERT_trouble)
         return of >= 7;
     if (kind >= PROTO_ALERT_provider_failing)
@@ -169,6 +171,18 @@ static bool add_lead(struct page *p, const struct core_alert *a, const struct co
     if (b && a->kind == PROTO_ALERT_own_budget)
         v->lead_may_raise = core_lead_may_raise(p->m, &v->org, b, a->subject);
     return p->q->kind != PROTO_QUERY_outbox || p->q->of >= 8 || !core_alert_needs_lead(a, v->owner);
+}
+
+/* Adds the role of an admin who gets a refusal. Returns false for an older courier, which would
+ * call that admin a lead. */
+static bool add_admin(struct page *p, const struct core_alert *a, struct proto_item_row *v)
+{
+    const struct core_user *u = core_user_get(p->m, &v->org, v->owner);
+    if (!u || !core_alert_is_for_admin(p->m, &v->org, a, v->owner))
+        return true;
+    v->role = u->role;
+    return p->q->kind != PROTO_QUERY_outbox || p->q->of >= 9 || v->led_team.n > 0 ||
+           v->owner == a->subject;
 }
 
 static bool item_row(struct page *p, const struct core_outbox_ref *i)
@@ -203,7 +217,7 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
         return true;
     if (!(item->kind == CORE_ITEM_OWNER ? to_owner : to_channel)(p, item, &v))
         return true;
-    if (v.owner != 0 && !add_lead(p, a, b, &v))
+    if (v.owner != 0 && (!add_lead(p, a, b, &v) || !add_admin(p, a, &v)))
         return true;
 #define X(type, name, bound) v.name = alert.name;
     PROTO_ALERT_FIELDS(X)

@@ -111,7 +111,9 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   restores      -                                   one record: the latest ones (restores.h)
  *   target_limit  org, number                         a limit on models or a provider (target_limit.h)
  *   target_index  as budget_index                     -> numbers of the subject's target limits
- *   tried         org, hold id                        the target limits that counted a released hold */
+ *   tried         org, hold id                        the target limits that counted a released hold
+ *   mailed_refusal  as counter                        its last mailed refusal (refusal_mail.h)
+ *   mail_count    org, day, budget, subject           the refusals that were mailed on that day */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting, struct core_group, fixed, never)                                   \
     X(2, org, org, lasting, struct core_org, fixed, never)                                         \
@@ -195,10 +197,12 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(80, setting, other, lasting, struct core_setting, checked, never)                            \
     X(81, target_limit, org, lasting, struct core_target_limit, checked, never)                    \
     X(82, target_index, org, lasting, struct core_target_index, checked, never)                    \
-    X(83, tried, org, brief, struct core_tried, checked, by_time)
+    X(83, tried, org, brief, struct core_tried, checked, by_time)                                  \
+    X(84, mailed_refusal, org, lasting, struct core_mailed_refusal, fixed, by_time)                \
+    X(85, mail_count, org, lasting, struct core_mail_count, fixed, by_time)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 83 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 85 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };
@@ -440,7 +444,7 @@ struct core_org {
     uint16_t provider_budgets; /* as budgets_in_scope */
     uint8_t pad3[6];
     uint8_t ceiling; /* enum proto_ceiling, from PROTO_LEVEL_CEILING on */
-    uint8_t pad4[1];
+    uint8_t refusal_mail;   /* from PROTO_LEVEL_REFUSAL_MAIL on (refusal_mail.h) */
     uint16_t target_scopes; /* as limit_scopes, for target limits (target_limit.h) */
     uint8_t pad[4];
 };
@@ -623,6 +627,19 @@ struct core_streak {
     uint8_t usual_bits; /* the counter's admitted_bits before the streak */
     uint8_t name_n;
     char name[PROTO_NAME_MAX];
+};
+
+struct core_mailed_refusal {
+    int64_t keep_until_us;
+    int64_t limit; /* that has refused the call */
+    uint8_t step;  /* enum core_mailed (budget_mail.h) */
+    uint8_t pad[7];
+};
+
+struct core_mail_count {
+    int64_t keep_until_us;
+    uint32_t n;
+    uint8_t pad[4];
 };
 
 struct core_name {
@@ -1167,6 +1184,8 @@ _Static_assert(sizeof(struct core_limit_index) == 56, "limit index record");
 _Static_assert(sizeof(struct core_counter) == 104, "counter record");
 _Static_assert(sizeof(struct core_counter_ref) == 32, "a hold's counter");
 _Static_assert(sizeof(struct core_streak) == 184, "streak record");
+_Static_assert(sizeof(struct core_mailed_refusal) == 24, "mailed refusal record");
+_Static_assert(sizeof(struct core_mail_count) == 16, "mail count record");
 _Static_assert(sizeof(struct core_name) == 144, "name record");
 _Static_assert(sizeof(struct core_limit) == 20, "limit record");
 _Static_assert(sizeof(struct core_limit_subject) == 136, "limit's subject record");

@@ -37,13 +37,20 @@ static bool has_run_label(const struct core_apikey *key)
     return true;
 }
 
+const struct core_apikey *core_run_key_of(struct core_machine *m, const struct proto_uuid *org,
+                                          const struct core_budget *b)
+{
+    if (b->scope != PROTO_SCOPE_key || b->window != PROTO_WINDOW_absolute)
+        return NULL;
+    const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, b->subject);
+    return key && has_run_label(key) ? key : NULL;
+}
+
 static bool is_of_expired_run(struct core_machine *m, const struct core_command *x,
                               const struct core_budget *b)
 {
-    if (b->scope != PROTO_SCOPE_key || b->window != PROTO_WINDOW_absolute)
-        return false;
-    const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, b->subject);
-    return key && !key->revoked && core_apikey_expired(key, core_now_us(m)) && has_run_label(key) &&
+    const struct core_apikey *key = core_run_key_of(m, &x->org_id, b);
+    return key && !key->revoked && core_apikey_expired(key, core_now_us(m)) &&
            !core_key_block_binds(m, key);
 }
 

@@ -159,6 +159,7 @@ static bool org_rule(struct filter *f)
                                         .allow_provider_cost = v.allow_provider_cost,
                                         .provisional_prices = v.provisional_prices,
                                         .ceiling = v.ceiling,
+                                        .refusal_mail = v.refusal_mail,
                                         .unconfirmed_s = v.unconfirmed_s,
                                         .waive_unconfirmed = v.waive_unconfirmed,
                                         .overrun_limit = v.overrun_limit,

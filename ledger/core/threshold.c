@@ -2,6 +2,7 @@
 #include "ledger/core/threshold.h"
 
 #include "ledger/core/alert.h"
+#include "ledger/core/budget_check.h"
 #include "ledger/core/budget_mail.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/budget_model.h"
@@ -192,6 +193,23 @@ static bool budget_of(struct core_machine *m, const struct proto_uuid *org_id,
     return true;
 }
 
+bool core_threshold_describe(struct core_machine *m, const struct core_command *x,
+                             const struct core_budget_match *match, struct core_alert *a)
+{
+    static const struct core_counter unused;
+    const struct core_counter *c = match->counter ? match->counter : &unused;
+    struct core_budget b;
+    if (!match->budget || !budget_of(m, &x->org_id, x->org, &match->ref, c, &b))
+        return false;
+    *a = as_mail(alert_of(m, &x->org_id, x->org, &b, &match->ref, c), false);
+    const struct proto_str name = core_budget_instance(match);
+    if (!match->counter && name.n > 0) { /* A name is stored only with its first counter. */
+        a->name_n = (uint8_t)name.n;
+        memcpy(a->name, name.p, name.n);
+    }
+    return true;
+}
+
 static bool is_watched(const struct core_budget *b, const struct core_counter *c)
 {
     return b->forecast_alert && !c->forecast_told;
@@ -245,7 +263,7 @@ void core_threshold_refused(struct core_machine *m, struct core_command *x,
     struct core_budget b;
     if (!budget_of(m, &x->org_id, x->org, ref, c, &b))
         return;
-    if (may_mail(m, &b))
+    if (may_mail(m, &b) && !x->org->refusal_mail)
         mail_refusal(m, x, &b, ref, c);
     struct core_counter noted = *c;
     const unsigned due = note(&b, &noted, true);

@@ -34,4 +34,10 @@ static inline void core_threshold_spent(struct core_machine *m, const struct pro
 void core_threshold_refused(struct core_machine *m, struct core_command *x,
                             const struct core_counter_ref *ref, struct core_counter *c);
 
+struct core_budget_match;
+/* Fills *a with the subject and the figures of the match, which need not have a counter. Returns
+ * false if the budget does not bind that subject in the present window. */
+bool core_threshold_describe(struct core_machine *m, const struct core_command *x,
+                             const struct core_budget_match *match, struct core_alert *a);
+
 #endif

@@ -53,6 +53,9 @@
               "strict: each call holds its worst case, and pays it if no usage is reported; at "   \
               "first standard",                                                                    \
               .name_of = proto_ceiling_name, .words = "strict|standard", .names_zero = true),      \
+        ADMIN(org_set, "refusal_mail", refusal_mail, SWITCH,                                       \
+              "mail a budget's refusal to whoever can raise the budget, and a raise to its "       \
+              "member; yes for a new organisation"),                                               \
         ADMIN_MODEL_LIST(org_set, "the org, whatever its own lists say,")
 
 static const struct admin_field create[] = {
@@ -107,6 +110,7 @@ static const struct admin_field row[] = {
     ADMIN(org_row, "set_aside", set_aside, MONEY, NULL, .detail = true, .sparse = true),
     ADMIN(org_row, "ceiling", ceiling, NAMED, NULL, .detail = true, .name_of = proto_ceiling_name,
           .names_zero = true),
+    ADMIN_DETAIL(org_row, refusal_mail, SWITCH),
     {0}};
 
 static const struct admin_field pause[] = {ADMIN_REASON(org_pause), {0}};
@@ -127,7 +131,7 @@ static const struct admin_operation operations[] = {
      .query = PROTO_QUERY_orgs, .row = row},
     {"set", "Changes the settings that are given.", ADMIN_CHANGE(org_set), .fields = set,
      .complete = admin_zone_complete,
-     .notes = "An admin of the organisation may change only the low balance. The "
+     .notes = "An admin of the organisation may change only the low balance and refusal_mail. The "
               "organisation's own list of models is in 'settings set'. An owner of [web] "
               "operator_org may also change its time zone.",
      .example = "--fee-ppm 20000"},
@@ -320,6 +324,8 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
         return NULL;
     if (c->body.org_set.ceiling != PROTO_CEILING_standard && level < PROTO_LEVEL_CEILING)
         return "the strict ceiling needs feature level 18: run 'holdfastctl cluster upgrade'";
+    if (c->body.org_set.refusal_mail && level < PROTO_LEVEL_REFUSAL_MAIL)
+        return "mails about refusals need feature level 18: run 'holdfastctl cluster upgrade'";
     if (c->body.org_set.provisional_prices && level < PROTO_LEVEL_PROVISIONAL)
         return "provisional prices need feature level 8: run 'holdfastctl cluster upgrade'";
     if (c->body.org_set.credit_line > 0 && level < PROTO_LEVEL_CREDIT)

@@ -20,13 +20,20 @@ static const struct admin_field row[] = {
     ADMIN_SPARSE(item_row, owner, NUMBER), /* a number of `member list` */
     {0}};
 
+static const char *reader_of(const struct proto_item_row *i)
+{
+    if (i->kind == PROTO_ALERT_own_budget || i->kind == PROTO_ALERT_raised)
+        return "a member";
+    return i->kind == PROTO_ALERT_refusal ? "a lead or admin" : "an owner";
+}
+
 struct proto_item_row admin_outbox_shown(struct proto_item_row i)
 {
     i.name = proto_str_of(i.dead ? "dead" : i.attempts > 0 ? "failed" : "waiting");
     if (i.channel_label.n > 0)
         i.hint = i.channel_label;
     if (i.owner != 0)
-        i.hint = proto_str_of(i.kind == PROTO_ALERT_own_budget ? "a member" : "an owner");
+        i.hint = proto_str_of(reader_of(&i));
     if (i.dead)
         i.due_us = 0;
     else if (i.attempts == 0)

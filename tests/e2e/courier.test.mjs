@@ -97,7 +97,7 @@ test('F20_a_mail_says_what_is_spent_until_when_and_what_to_do', async (t) => {
     const { text } = await relay.mailTo('ann@example.com', ({ text }) => !/^Code:/m.test(text));
     assert.match(text, /^Team research: 50% of the monthly budget is spent\r\n/);
     assert.match(text, /^Calls still work. Once \$0.002 is spent, they are refused. /m);
-    assert.match(text, new RegExp(`ask an administrator to raise the limit of budget ${budget}\\.`));
+    assert.match(text, /ask an administrator to raise this budget\./);
     assert.match(text, /^Spent: \$0.001 of \$0.002\r\nRenews: 1 \w{3} \d{4}, 00:00 UTC\r\n/m);
 
     // There is no dashboard to link to.

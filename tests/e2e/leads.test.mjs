@@ -83,7 +83,60 @@ test('a lead is mailed a refusal, and raises the member until the team\'s budget
     assert.equal(linkIn(full), `${url}/#/budgets?org=${org.org}`);
     assert.equal((await org.ctl('audit')).audit.find(({ action }) => action === 'budget_raise').who, lead.email);
     await until('an empty outbox', async () => (await org.ctl('outbox', 'list')).items.length === 0);
-    assert.deepEqual(relay.mails.filter(({ to }) => !to.includes(lead.email)), []);
+    const others = relay.mails.filter(({ to }) => !to.includes(lead.email));
+    assert.deepEqual(others.map(({ to, fields }) => [...to, fields.subject]),
+        ['$6.00', '$105.00'].map((limit) => [dev.email, `Your monthly budget was raised to ${limit}`]));
+    await mail(dev, /until the budget renews/);
+});
+
+/** Returns the subjects of the refusals that a person has got, once all mails are delivered. */
+async function refusalsTo(org, who) {
+    await until('an empty outbox', async () => (await org.ctl('outbox', 'list')).items.length === 0);
+    const subjects = relay.mails.filter(({ to }) => to.includes(who.email)).map(({ text }) => text.split('\r')[0]);
+    return subjects.filter((subject) => /refused|used up/.test(subject)).map((subject) => subject.split(':')[0]);
+}
+
+test('F102 a refusal is mailed to whoever can raise the budget, once for each limit', async () => {
+    const { org, lead, dev, other, each, ofTeam, raise } = await company('raisers');
+    const admin = await join(cluster, 'raisers', 'admin@raisers.example', 'admin');
+    await org.ctl('budget', 'put', '--budget', `${each}`, '--limit', '0.5');
+    await org.ctl('budget', 'put', '--budget', `${ofTeam}`, '--limit', '1.18', '--alert-at', '100');
+    await spend(org, dev, [402, 402]);
+    await spend(org, other, [402, 402]);
+    const request = await mail(admin, /Member other@[^]*you can raise[^]*you are an owner or admin/);
+    assert.equal(linkIn(request), `${url}/#/members?member=${other.member}&raise=${each}&org=${org.org}`);
+
+    await raise(dev, '50');
+    await spend(org, dev, [200, 402, 402]);
+    await org.ctl('budget', 'raise', '--budget', `${ofTeam}`, '--by', '1');
+    await spend(org, dev, [200, 402, 402]);
+    await mail(admin, /Team red: the monthly budget has refused[^]*you can raise[^]*\$2.00 of \$2.18/);
+    await mail(lead, /Team red: the monthly budget has refused[^]*ask an administrator/);
+
+    assert.equal((await lead.send('org/set', { refusal_mail: false })).status, 403);
+    assert.equal((await admin.send('org/set', { refusal_mail: false, fee_ppm: 0 })).status, 403);
+    await admin.ok('org/set', { refusal_mail: false });
+    await org.ctl('budget', 'raise', '--budget', `${each}`, '--member', other.email, '--by', '1');
+    await spend(org, other, [200, 402]);
+    assert.deepEqual(await refusalsTo(org, admin), [`Member ${other.email}`, 'Team red', 'Team red']);
+    assert.deepEqual(await refusalsTo(org, lead), [`Member ${dev.email}`, 'Team red', 'Team red']);
+    assert.ok(!relay.mails.some(({ to }) => to.includes(other.email)));
+});
+
+test('F102 refused customers cause at most ten mails a day, and a run causes none', async () => {
+    const org = await Tenant.create(cluster, 'flood', { deposit: '10' });
+    const owner = await join(cluster, 'flood', 'owner@flood.example', 'owner');
+    const [ofRun, shop] = [await org.key('run-0123456789ab'), await org.key('shop')];
+    await org.budget('key', `#${ofRun.key}`, '0.5');
+    await spend(org, { key: ofRun.api_key }, [402]);
+    await org.budget('customer', '*', '0.5', '--label', 'free tier');
+    const names = Array.from({ length: 12 }, (_, i) => `c${i}`);
+    for (const name of names) {
+        const answer = await post(cluster.edgeUrl(1), shop.api_key, chat('flat', { metadata: { customer_id: name } }));
+        assert.equal(answer.status, 402);
+    }
+    assert.deepEqual((await org.ctl('alert', 'list')).alerts.map(({ name }) => name).reverse(), names.slice(0, 10));
+    await mail(owner, /Customer c9: the budget "free tier" has refused[^]*No more such refusals/);
 });
 
 test('a member\'s own mail names the lead only if a lead can help', async () => {

@@ -112,6 +112,7 @@ uint32_t shadow_org_add(struct shadow *s, unsigned org)
     for (unsigned i = 0; i < SHADOW_ORGS; i++)
         orgs += s->org[i].there;
     o->number = orgs;
+    o->refusal_mail = shadow_level(s) >= 18;
     o->made_at_level = shadow_level(s);
     o->created_us = shadow_now(s);
     shadow_plan_end(s, org);
@@ -189,6 +190,8 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
         o->strict = !o->strict;
         o->rules_version++;
     }
+    if (v->given && GIVES(v, refusal_mail))
+        o->refusal_mail = v->refusal_mail;
     TAKE(allow_unbounded);
     TAKE(unconfirmed_s);
     TAKE(waive_unconfirmed);
@@ -233,7 +236,7 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
-    if (key[0] >= CORE_TABLE_target_limit && key[0] <= CORE_TABLE_tried)
+    if (key[0] >= CORE_TABLE_target_limit && key[0] <= CORE_TABLE_mail_count)
         return level < 18;
     if (key[0] == CORE_TABLE_restores)
         return level < 16;
@@ -268,7 +271,7 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
-    if (c->head.kind == PROTO_CMD_org_set && org->ceiling != 0)
+    if (c->head.kind == PROTO_CMD_org_set && (org->ceiling != 0 || org->refusal_mail))
         return 18;
     if (shadow_limits_target(c) ||
         (c->head.kind == PROTO_CMD_reserve && c->body.reserve.reroutes_limited))

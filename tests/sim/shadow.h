@@ -117,7 +117,7 @@ struct shadow_channel {
 
 /* An alert on its way to a channel or an owner, or the mail of an invitation. */
 struct shadow_item {
-    bool there, dead, for_admins, for_member;
+    bool there, dead, for_admins, for_member, of_refusal;
     unsigned org, attempts, fresh;   /* fresh: it is of that alert of this entry, counted from 1 */
     uint32_t number, alert, channel; /* number: 0: not known yet */
     uint32_t invite, owner, notice;  /* notice: its serial among those of the user `owner` */
@@ -207,6 +207,14 @@ struct shadow_streak {
     int64_t start_us, end_us, used_us; /* as in a counter */
     int64_t since_us, least, limit, last_hold;
     bool refusing;
+    bool is_mark;    /* It is no streak, but the last mailed refusal, which was at `limit`. */
+    unsigned mailed; /* of a mark: 1 a large call, 2 any refusal */
+};
+
+struct shadow_mail_count {
+    unsigned org, n;
+    uint32_t budget, subject;
+    int64_t day, used_us;
 };
 
 enum shadow_state { OPEN, UNCONFIRMED, ASSUMED, WAIVED, REFUSED, CANCELLED, SETTLED, RELEASED };
@@ -286,7 +294,7 @@ struct shadow_org {
     int64_t credit_line, drawn, repaid;
     int64_t debt, held_promo; /* see shadow_debt.c */
     uint32_t fee_ppm, rules_version, open, teams, keys, budgets, unconfirmed_s;
-    bool waive_unconfirmed, allow_provider_cost, allow_unbounded, strict;
+    bool waive_unconfirmed, allow_provider_cost, allow_unbounded, strict, refusal_mail;
     int64_t overrun_limit, overrun_today, overrun_day;
     int64_t max_rpm, max_tpm, max_parallel;
     unsigned billing_day;
@@ -390,6 +398,8 @@ struct shadow {
     unsigned counters;
     struct shadow_streak streak[SHADOW_COUNTERS];
     unsigned streaks;
+    struct shadow_mail_count mail_count[SHADOW_COUNTERS];
+    unsigned mail_counts;
     struct shadow_hold hold[SHADOW_HOLDS];
     unsigned holds;
     struct shadow_done done[SHADOW_DONE];
@@ -455,6 +465,7 @@ void shadow_streaks_note(struct shadow *s, unsigned org, const struct shadow_lin
                          int64_t amount);
 /* The budget's present window has become this one. */
 void shadow_streaks_move(struct shadow *s, unsigned org, uint32_t budget, struct proto_span window);
+struct shadow_streak *shadow_mark_of(struct shadow *s, unsigned org, const struct shadow_line *l);
 bool shadow_has_streak(const struct shadow *s, const void *record);
 
 /* ---- shadow.c ---- */
@@ -669,7 +680,7 @@ void shadow_look_again(struct shadow *s, struct shadow_counter *c);
 /* The same after a reserve. A member who passed 80 % before mails were on gets none for that. */
 void shadow_look_admitted(struct shadow *s, struct shadow_counter *c);
 /* The result names a budget that has refused; line: the budgets of the call. */
-void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsigned n,
+void shadow_look_refused(struct shadow *s, unsigned org, const struct shadow_line *line, unsigned n,
                          const struct proto_result *r);
 /* The accounts of the org may have changed. */
 void shadow_look_at_balance(struct shadow *s, unsigned org);

@@ -66,10 +66,11 @@ bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t
     s->first_changes |= s->ordinal == 0;
     const struct shadow_item to_member = {
         .org = a->org, .fresh = s->alerts, .owner = a->subject, .for_member = true};
-    if (a->kind != PROTO_ALERT_own_budget)
-        shadow_send(s, s->alerts - 1, only);
-    else if (o->people.budget_mails)
+    const bool is_own = a->kind == PROTO_ALERT_own_budget;
+    if (a->kind == PROTO_ALERT_raised || (is_own && o->people.budget_mails))
         shadow_item_add(s, to_member);
+    else if (!is_own && a->kind != PROTO_ALERT_refusal)
+        shadow_send(s, s->alerts - 1, only);
     shadow_mail_leads(s, a);
     return true;
 }
@@ -117,6 +118,37 @@ static const struct shadow_budget *budget_of(const struct shadow *s, const struc
         shadow_is_replaced(s, o, b, shadow_subject(b, &c->instance)))
         return NULL;
     return b->live && b->generation == c->generation && c->start_us == start_us ? b : NULL;
+}
+
+bool shadow_alert_of(const struct shadow *s, unsigned org, const struct shadow_line *l,
+                     struct shadow_alert *a)
+{
+    if (!l->budget)
+        return false;
+    const struct shadow_counter unused = {.org = org,
+                                          .budget = l->number,
+                                          .generation = l->budget->generation,
+                                          .instance = l->instance,
+                                          .start_us = l->start_us};
+    const struct shadow_counter *c = l->counter ? l->counter : &unused;
+    int64_t end_us;
+    const struct shadow_budget *b = budget_of(s, c, &end_us);
+    if (!b)
+        return false;
+    *a = (struct shadow_alert){.org = org,
+                               .scope = b->scope,
+                               .window = b->window,
+                               .budget = c->budget,
+                               .subject = shadow_subject(b, &c->instance),
+                               .name = whose(s, c),
+                               .reset_us = end_us == INT64_MAX ? 0 : end_us,
+                               .spent = c->spent,
+                               .limit = thresholds(b, c).whole};
+    a->percent = percent_of(a->spent, a->limit);
+    if (!l->counter && shadow_wild(b) && b->scope != PROTO_SCOPE_member &&
+        strcmp(l->instance.s, SHADOW_SHARED) != 0)
+        a->name = l->instance;
+    return true;
 }
 
 static void look(struct shadow *s, struct shadow_counter *c, bool refused)
@@ -225,12 +257,12 @@ void shadow_look_admitted(struct shadow *s, struct shadow_counter *c)
     c->awaits_mail = awaits_mail;
 }
 
-void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsigned n,
+void shadow_look_refused(struct shadow *s, unsigned org, const struct shadow_line *line, unsigned n,
                          const struct proto_result *r)
 {
     for (unsigned i = 0; i < n && r->shape == PROTO_SHAPE_refused; i++) {
         struct shadow_counter *c = line[i].counter;
-        if (line[i].number != r->body.refused.budget || !c)
+        if (line[i].number != r->body.refused.budget)
             continue;
         if (line[i].of_others != r->body.refused.of_others ||
             (line[i].of_others && r->body.refused.shared != (*line[i].named == *SHADOW_SHARED)) ||
@@ -238,6 +270,10 @@ void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsig
              !proto_str_eq(proto_str_of(line[i].named), r->body.refused.instance)))
             continue; /* another model's counter in the same budget */
         if (r->code != PROTO_BUDGET_IN_FLIGHT)
+            shadow_mail_refusal(s, org, &line[i]);
+        if (!c)
+            continue;
+        if (r->code != PROTO_BUDGET_IN_FLIGHT && !s->org[org].refusal_mail)
             mail_member(s, c, true);
         const struct shadow_counter before = *c;
         const unsigned alerts = s->alerts;

@@ -144,6 +144,8 @@ struct shadow_heads {
     X(nobody_told)                                                                                 \
     X(lead_raise_ends_with_team)                                                                   \
     X(lead_raise_loses_cover)                                                                      \
+    X(admin_told_of_refusal)                                                                       \
+    X(member_told_of_raise)                                                                        \
     X(lead_told_of_team)                                                                           \
     X(lead_told_of_member)                                                                         \
     X(member_warned)                                                                               \

@@ -398,13 +398,17 @@ void shadow_budget_raise(struct shadow *s, unsigned org, const struct shadow_sen
         return;
     struct shadow_counter *counter = l.counter ? l.counter : shadow_counter_make(s, org, &l);
     counter->used_us = shadow_on_clock(s, l.end_us);
-    if (by_lead && c->amount > counter->raised)
+    const bool is_higher = c->amount > counter->raised;
+    if (by_lead && is_higher)
         counter->mailed &= ~1U; /* The lowest bit stands for a refusal. */
     counter->raised = c->amount;
     if (!by_lead)
         counter->raised_by_admin = c->amount;
     counter->current = false;
     shadow_name_use(s, counter, !l.counter);
+    l.counter = counter;
+    if (is_higher)
+        shadow_mail_raise(s, org, &l, by->user);
 }
 
 void shadow_budget_delete(struct shadow *s, unsigned org, uint32_t number, struct proto_result *r)

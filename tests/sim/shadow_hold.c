@@ -741,7 +741,7 @@ void shadow_extend(struct shadow *s, unsigned org, const struct shadow_cred *who
             shadow_lines_of(s, h, line);
         if (h && !(who && who->child))
             shadow_whom_to_ask(s, org, line, h->lines, r);
-        shadow_look_refused(s, line, h ? h->lines : 0, r);
+        shadow_look_refused(s, org, line, h ? h->lines : 0, r);
         shadow_seen.goal_of_extend += shadow_topup_refused(s, org);
         s->refused++;
         return;

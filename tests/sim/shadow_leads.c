@@ -117,16 +117,27 @@ bool shadow_lead_gets(const struct shadow_org *o, const struct shadow_item *item
            leads(o, item->owner, team_of(o, item->about_member));
 }
 
-void shadow_mail_leads(struct shadow *s, const struct shadow_alert *a)
+struct shadow_item shadow_item_about(const struct shadow_alert *a)
 {
-    const struct shadow_org *o = &s->org[a->org];
-    struct shadow_item item = {.org = a->org, .fresh = s->alerts};
+    struct shadow_item item = {.org = a->org};
+    item.of_refusal =
+        a->refused && (a->kind == PROTO_ALERT_own_budget || a->kind == PROTO_ALERT_refusal);
     if (a->kind == PROTO_ALERT_own_budget)
         item.about_member = a->subject;
     else if (a->budget && a->scope == PROTO_SCOPE_team)
         item.about_team = a->subject;
     else if (a->budget && a->scope == PROTO_SCOPE_key)
         item.about_key = a->subject;
+    return item;
+}
+
+void shadow_mail_leads(struct shadow *s, const struct shadow_alert *a)
+{
+    const struct shadow_org *o = &s->org[a->org];
+    if (o->refusal_mail && a->kind == PROTO_ALERT_budget && a->refused)
+        return;
+    struct shadow_item item = shadow_item_about(a);
+    item.fresh = s->alerts;
     unsigned told = 0;
     for (item.owner = 1; item.owner <= o->people.users && told < 16; item.owner++) {
         item.for_member = item.owner == item.about_member;

@@ -21,5 +21,14 @@ bool shadow_has_lead(const struct shadow_org *o, uint32_t member);
 /* Mails the latest alert to the leads whom it concerns. */
 void shadow_mail_leads(struct shadow *s, const struct shadow_alert *a);
 bool shadow_lead_gets(const struct shadow_org *o, const struct shadow_item *item);
+/* Returns a mail about the alert's subject, without a reader. */
+struct shadow_item shadow_item_about(const struct shadow_alert *a);
+
+/* Describes the line, which need not have a counter. Returns false if it binds nobody now. */
+bool shadow_alert_of(const struct shadow *s, unsigned org, const struct shadow_line *l,
+                     struct shadow_alert *a);
+void shadow_mail_refusal(struct shadow *s, unsigned org, const struct shadow_line *l);
+/* `by` is the user who has raised the line, or 0. */
+void shadow_mail_raise(struct shadow *s, unsigned org, const struct shadow_line *l, uint32_t by);
 
 #endif

@@ -111,6 +111,8 @@ void add_ceiling(struct proto_org_set *v)
         v->ceiling = 2;
     if (!one_in(10))
         v->given |= ORG_BIT(ceiling);
+    v->refusal_mail = v->billing_day % 4 != 0;
+    v->given |= ORG_BIT(refusal_mail);
     if (v->ceiling != PROTO_CEILING_strict || one_in(2))
         return;
     v->allow_unpriced = v->provisional_prices = v->allow_unbounded = v->waive_unconfirmed = false;

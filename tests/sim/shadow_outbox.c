@@ -59,7 +59,11 @@ static bool is_needed(const struct shadow *s, const struct shadow_item *item)
         return shadow_notice_is_needed(s, item);
     if (item->for_member && shadow_role(&s->org[item->org], item->owner) == PROTO_ROLE_none)
         return false;
-    if ((item->about_team || item->about_key || item->about_member) && !item->for_member)
+    if (item->of_refusal && s->org[item->org].refusal_mail &&
+        shadow_rank(shadow_role(&s->org[item->org], item->owner)) >= 3)
+        return item->keep_us >= s->clock_us;
+    if ((item->of_refusal || item->about_team || item->about_key || item->about_member) &&
+        !item->for_member)
         return shadow_lead_gets(&s->org[item->org], item) && item->keep_us >= s->clock_us;
     if (item->owner && !item->for_member &&
         shadow_rank(shadow_role(&s->org[item->org], item->owner)) < (item->for_admins ? 3 : 4))

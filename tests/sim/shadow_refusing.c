@@ -9,12 +9,13 @@
 
 enum { CENT_NANOS = 10000000 };
 
-static struct shadow_streak *streak_of(struct shadow *s, unsigned org, const struct shadow_line *l)
+static struct shadow_streak *streak_of(struct shadow *s, unsigned org, const struct shadow_line *l,
+                                       bool is_mark)
 {
     for (struct shadow_streak *k = s->streak; k < s->streak + s->streaks; k++)
         if (k->org == org && k->budget == l->number && k->generation == l->budget->generation &&
             k->start_us == l->start_us && strcmp(k->instance.s, l->instance.s) == 0 &&
-            k->used_us >= s->clock_us - MONTH)
+            k->used_us >= s->clock_us - MONTH && k->is_mark == is_mark)
             return k;
     if (s->streaks == SHADOW_COUNTERS)
         abort();
@@ -23,8 +24,17 @@ static struct shadow_streak *streak_of(struct shadow *s, unsigned org, const str
                                                    .generation = l->budget->generation,
                                                    .instance = l->instance,
                                                    .start_us = l->start_us,
-                                                   .end_us = l->end_us};
+                                                   .end_us = l->end_us,
+                                                   .is_mark = is_mark};
     return &s->streak[s->streaks++];
+}
+
+struct shadow_streak *shadow_mark_of(struct shadow *s, unsigned org, const struct shadow_line *l)
+{
+    struct shadow_streak *mark = streak_of(s, org, l, true);
+    if (mark->mailed == 0)
+        mark->used_us = s->clock_us;
+    return mark;
 }
 
 static bool fits(const struct shadow *s, struct shadow_line l, int64_t needed)
@@ -45,7 +55,7 @@ static bool is_usual(int64_t needed, int64_t last_hold)
 static void note(struct shadow *s, unsigned org, const struct shadow_line *l,
                  const struct proto_refused *r)
 {
-    struct shadow_streak *k = streak_of(s, org, l);
+    struct shadow_streak *k = streak_of(s, org, l, false);
     const bool admitted = l->counter != NULL && l->counter->last_hold > 0;
     if (admitted) {
         k->last_hold = l->counter->last_hold;

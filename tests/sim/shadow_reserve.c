@@ -371,7 +371,7 @@ static void count_refusal(struct shadow *s, unsigned org, const struct proto_res
         return;
     if (!rerouted && asks_again(v, r))
         return;
-    shadow_look_refused(s, ch->line, ch->n, r);
+    shadow_look_refused(s, org, ch->line, ch->n, r);
     const int64_t amount = (int64_t)shadow_with_fee(s->org[org].fee_ppm, v->candidates.e[0].amount);
     if (r->shape == PROTO_SHAPE_refused)
         shadow_streaks_note(s, org, ch->line, ch->n, amount);

@@ -93,6 +93,14 @@ bool shadow_manages(const struct shadow_sender *by, unsigned role)
            shadow_rank(role) <= shadow_rank(by->user ? by->role : PROTO_ROLE_member);
 }
 
+static bool sets_only_alerts(const struct shadow *s, uint32_t given)
+{
+    const uint32_t low_balance = 1u << offsetof(struct proto_org_set_nth, low_balance);
+    const uint32_t refusal_mail = 1u << offsetof(struct proto_org_set_nth, refusal_mail);
+    return given == low_balance ||
+           (shadow_level(s) >= 18 && (given & ~low_balance) == refusal_mail);
+}
+
 unsigned shadow_fresh(const struct shadow *s, const struct shadow_sender *by)
 {
     if (!by->login)
@@ -143,7 +151,7 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_org_set:
         if (sets_own_zone(s, by, c->body.org_set.given))
             return true;
-        return runs || (rank >= 3 && c->body.org_set.given == 1 << 13); /* low_balance */
+        return runs || (rank >= 3 && sets_only_alerts(s, c->body.org_set.given));
     case PROTO_CMD_org_delete:
     case PROTO_CMD_payment_start:
     case PROTO_CMD_topup_set:

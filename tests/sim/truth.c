@@ -41,7 +41,7 @@ static void shadow_clear(void)
     shadow.index = shadow.term = shadow.settled = shadow.refused = 0;
     shadow.ordinal = shadow.version = shadow.pending = shadow.level = 0;
     shadow.creds = shadow.counters = shadow.holds = shadow.dones = shadow.alerts = 0;
-    shadow.streaks = shadow.items = shadow.logins = 0;
+    shadow.streaks = shadow.mail_counts = shadow.items = shadow.logins = 0;
     shadow.site = (struct shadow_site){0};
     shadow.references = shadow.till.payments = shadow.till.plans = shadow.till.crediteds = 0;
     shadow.till.webhook_us = 0;

@@ -109,7 +109,9 @@ const withNote = (event, note) => h('div', event, note && h('div.note.failure', 
 const DESCRIBE = {
     budget: ofBudget,
     forecast: ofBudget,
-    own_budget: (alert) => ({ ...ofBudget(alert), event: withNote(budgetEvent(alert), 'Mailed only to the member or the team’s lead.') }),
+    own_budget: (alert) => ({ ...ofBudget(alert), event: withNote(budgetEvent(alert), 'Mailed only to the member or to whoever can raise the budget.') }),
+    refusal: (alert) => ({ ...ofBudget(alert), event: withNote(budgetEvent(alert), 'Mailed only to the admins and the team’s lead.') }),
+    raised: (alert) => ({ ...ofBudget(alert), event: withNote(badge('Raised', 'good'), 'Mailed only to the member.') }),
     provider_failing: (alert) => ({
         about: named(`Provider ${alert.name}`),
         event: withNote(badge('Failing', 'bad'), alert.label && sentence(alert.label)),

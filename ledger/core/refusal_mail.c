@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/core/refusal_mail.h"
+
+#include "ledger/core/alert.h"
+#include "ledger/core/budget_mail.h"
+#include "ledger/core/lead_raise.h"
+#include "ledger/core/people/user.h"
+#include "ledger/core/run_keys.h"
+#include "ledger/core/threshold.h"
+#include "proto/base/bytes.h"
+
+#define DAY_US INT64_C(86400000000)
+
+/* ---- the bounds of a day ---- */
+
+struct bound {
+    struct core_key key;
+    uint32_t used, most;
+};
+
+static struct bound bound_of(struct core_machine *m, const struct proto_uuid *org, uint32_t budget,
+                             uint32_t subject, uint32_t most)
+{
+    struct bound bound = {.most = most};
+    uint8_t id[12];
+    base_put_be(id, (uint64_t)(core_now_us(m) / DAY_US), 4);
+    base_put_be(id + 4, budget, 4);
+    base_put_be(id + 8, subject, 4);
+    core_key_org_bytes(&bound.key, CORE_TABLE_mail_count, org, id, sizeof id);
+    const struct core_mail_count *count = core_get(m, &bound.key);
+    if (count && count->keep_until_us >= m->at.clock_us)
+        bound.used = count->n;
+    return bound;
+}
+
+static bool is_of_people(unsigned scope)
+{
+    return scope == PROTO_SCOPE_org || scope == PROTO_SCOPE_team || scope == PROTO_SCOPE_member;
+}
+
+/* Counts the mail, and sets a->last if it is the last one that fits. Returns false if the mail does
+ * not fit, or if x is a trial. */
+static bool count_mail(struct core_machine *m, struct core_command *x, struct core_alert *a)
+{
+    struct bound bounds[2];
+    unsigned n = 0;
+    bounds[n++] = bound_of(m, &x->org_id, a->budget, a->subject, CORE_REFUSAL_MAILS_OF_BUDGET);
+    if (!is_of_people(a->scope))
+        bounds[n++] = bound_of(m, &x->org_id, 0, 0, CORE_REFUSAL_MAILS_OF_PROGRAMS);
+    for (unsigned i = 0; i < n; i++)
+        if (bounds[i].used >= bounds[i].most)
+            return false;
+    if (core_trial_ends(x))
+        return false;
+    for (unsigned i = 0; i < n; i++) {
+        struct core_mail_count *count = core_put(m, &bounds[i].key, sizeof *count);
+        count->keep_until_us = m->at.clock_us + DAY_US;
+        count->n = bounds[i].used + 1;
+        if (count->n == bounds[i].most)
+            a->last = true;
+    }
+    return true;
+}
+
+/* ---- the mails ---- */
+
+static bool may_mail(struct core_machine *m, const struct core_command *x)
+{
+    return x->org->refusal_mail && core_alerts_today(m, x->org) < CORE_MAIL_ALERTS_MAX &&
+           core_people_get(m, &x->org_id)->live_users > 0;
+}
+
+static bool is_mailed(struct core_machine *m, const struct core_key *k, const struct core_alert *a)
+{
+    const struct core_mailed_refusal *mark = core_get(m, k);
+    return mark && mark->keep_until_us >= m->at.clock_us && mark->limit == a->limit &&
+           mark->step >= core_mail_step(a);
+}
+
+void core_mail_refusal(struct core_machine *m, struct core_command *x,
+                       const struct core_budget_match *match)
+{
+    struct core_alert a;
+    struct core_key k;
+    /* Such a refusal ends with the running calls. */
+    if (x->r->code == PROTO_BUDGET_IN_FLIGHT)
+        return;
+    if (!may_mail(m, x) || !core_threshold_describe(m, x, match, &a))
+        return;
+    /* Whoever starts a run chooses its budget, and sees the refusal. */
+    if (core_run_key_of(m, &x->org_id, match->budget))
+        return;
+    const bool of_member = a.scope == PROTO_SCOPE_member;
+    a.kind = of_member ? PROTO_ALERT_own_budget : PROTO_ALERT_refusal;
+    a.refused = true;
+    core_key_org_bytes(&k, CORE_TABLE_mailed_refusal, &x->org_id, &match->ref, sizeof match->ref);
+    if (is_mailed(m, &k, &a) || !count_mail(m, x, &a))
+        return;
+
+    struct core_mailed_refusal *mark = core_put(m, &k, sizeof *mark);
+    const int64_t end_us = a.reset_us != 0 ? a.reset_us : INT64_MAX;
+    mark->keep_until_us = core_add_capped(core_on_clock(m, end_us), CORE_COUNTER_KEEP_US);
+    mark->limit = a.limit;
+    mark->step = (uint8_t)core_mail_step(&a);
+    if (of_member && core_lead_may_raise(m, &x->org_id, match->budget, a.subject))
+        core_alert_member(m, &x->org_id, x->org, &a);
+    else
+        core_alert_admins(m, &x->org_id, x->org, &a);
+}
+
+void core_mail_raise(struct core_machine *m, struct core_command *x,
+                     const struct core_budget_match *match)
+{
+    struct core_alert a;
+    if (match->budget->scope != PROTO_SCOPE_member || !may_mail(m, x) ||
+        !core_threshold_describe(m, x, match, &a))
+        return;
+    a.kind = PROTO_ALERT_raised;
+    if (a.subject != x->who.user && core_user_live(m, &x->org_id, a.subject))
+        core_alert_member(m, &x->org_id, x->org, &a);
+}

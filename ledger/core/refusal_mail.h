@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Mails a budget's refusal to whoever can raise that budget, and a raise to its member. This applies
+ * to an org that has refusal_mail. alert.h chooses the readers.
+ *
+ * A refusal is mailed once for each budget, subject, window and limit. A call that is refused below
+ * CORE_MAIL_PERCENT does not use up the mail that says that the budget has run out. The mark has a
+ * record of its own, because a budget that has refused its very first call has no counter.
+ *
+ * Names are free to make up, and windows can be short, so the mails of a day are bounded. A refusal
+ * above a bound leaves no mark. It is mailed on a later day, if the budget still refuses then.
+ */
+#ifndef HOLDFAST_LEDGER_CORE_REFUSAL_MAIL_H
+#define HOLDFAST_LEDGER_CORE_REFUSAL_MAIL_H
+
+#include "ledger/core/budget_check.h"
+
+enum {
+    /* Mails a day about one budget. A default for members has this many for each member. */
+    CORE_REFUSAL_MAILS_OF_BUDGET = 10,
+    /* Mails a day about all budgets together, except those of the org, its teams and its members. */
+    CORE_REFUSAL_MAILS_OF_PROGRAMS = 50,
+};
+
+/* The budget of `match` has refused x. Mails that, if a mail is due. */
+void core_mail_refusal(struct core_machine *m, struct core_command *x,
+                       const struct core_budget_match *match);
+/* x has raised the limit of `match`. If that is another member's budget, mails the member. */
+void core_mail_raise(struct core_machine *m, struct core_command *x,
+                     const struct core_budget_match *match);
+
+#endif

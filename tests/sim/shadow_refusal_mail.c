@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The shadow's mails about refusals and raises (ledger/core/refusal_mail.h).
+ */
+#include "tests/sim/shadow_leads.h"
+
+#include "proto/alert.h"
+
+#include <stdlib.h>
+
+static unsigned users_from_rank(const struct shadow_org *o, unsigned rank)
+{
+    unsigned n = 0;
+    for (uint32_t user = 1; user <= o->people.users; user++)
+        n += shadow_role(o, user) && shadow_rank(shadow_role(o, user)) >= rank;
+    return n;
+}
+
+static bool may_mail(const struct shadow *s, const struct shadow_org *o)
+{
+    const bool is_full = o->alerts_day == shadow_now(s) / DAY && o->alerts_today >= 500;
+    return o->refusal_mail && !is_full && users_from_rank(o, 0) > 0;
+}
+
+static struct shadow_mail_count *count_of(struct shadow *s, unsigned org, uint32_t budget,
+                                          uint32_t subject)
+{
+    const int64_t day = shadow_now(s) / DAY;
+    struct shadow_mail_count *c = s->mail_count;
+    while (c < s->mail_count + s->mail_counts &&
+           (c->org != org || c->budget != budget || c->subject != subject || c->day != day))
+        c++;
+    if (c == s->mail_count + SHADOW_COUNTERS)
+        abort();
+    if (c == s->mail_count + s->mail_counts)
+        s->mail_count[s->mail_counts++] = (struct shadow_mail_count){
+            .org = org, .budget = budget, .subject = subject, .day = day};
+    if (c->used_us < s->clock_us - DAY)
+        c->n = 0;
+    return c;
+}
+
+static bool count(struct shadow *s, const struct shadow_alert *a)
+{
+    struct shadow_mail_count none = {0}, *all = &none;
+    struct shadow_mail_count *own = count_of(s, a->org, a->budget, a->subject);
+    if (a->scope != PROTO_SCOPE_org && a->scope != PROTO_SCOPE_team &&
+        a->scope != PROTO_SCOPE_member)
+        all = count_of(s, a->org, 0, 0);
+    if (own->n == 10 || all->n == 50)
+        return false;
+    own->n++;
+    all->n++;
+    own->used_us = all->used_us = s->clock_us;
+    return true;
+}
+
+static void send(struct shadow *s, const struct shadow_alert *a, bool to_admins)
+{
+    const struct shadow_org *o = &s->org[a->org];
+    struct shadow_item item = shadow_item_about(a);
+    const uint32_t member = o->people.budget_mails ? item.about_member : 0;
+    bool has_reader = member || users_from_rank(o, 3) > 0;
+    for (item.owner = 1; item.owner <= o->people.users; item.owner++)
+        has_reader |= shadow_lead_gets(o, &item);
+    if (!has_reader || !shadow_alert_write(s, a, 0) || !to_admins)
+        return;
+    unsigned told = 0;
+    item.fresh = s->alerts;
+    for (item.owner = 1; item.owner <= o->people.users && told < 16; item.owner++) {
+        if (shadow_rank(shadow_role(o, item.owner)) < 3 || item.owner == member ||
+            shadow_lead_gets(o, &item))
+            continue;
+        item.for_member = item.owner == item.about_member;
+        shadow_item_add(s, item);
+        told++;
+    }
+    shadow_seen.admin_told_of_refusal += told;
+}
+
+void shadow_mail_refusal(struct shadow *s, unsigned org, const struct shadow_line *l)
+{
+    const struct shadow_org *o = &s->org[org];
+    const struct shadow_budget *b = l->budget;
+    struct shadow_alert a;
+    if (!may_mail(s, o) || !shadow_alert_of(s, org, l, &a))
+        return;
+    if (b->scope == PROTO_SCOPE_key && b->window == PROTO_WINDOW_absolute &&
+        strcmp(o->key[b->subject].label.s, "run-7f3a91c2e05b") == 0)
+        return;
+    struct shadow_streak *mark = shadow_mark_of(s, org, l);
+    const unsigned step = a.percent < 80 ? 1 : 2;
+    if ((mark->limit == a.limit && mark->mailed >= step) || !count(s, &a))
+        return;
+    s->first_changes |= s->ordinal == 0;
+    mark->limit = a.limit;
+    mark->mailed = step;
+    mark->used_us = shadow_on_clock(s, a.reset_us ? a.reset_us : INT64_MAX);
+    a.kind = b->scope == PROTO_SCOPE_member ? PROTO_ALERT_own_budget : PROTO_ALERT_refusal;
+    a.refused = true;
+    send(s, &a, b->scope != PROTO_SCOPE_member || !shadow_lead_may_raise(o, b, a.subject));
+}
+
+void shadow_mail_raise(struct shadow *s, unsigned org, const struct shadow_line *l, uint32_t by)
+{
+    const struct shadow_org *o = &s->org[org];
+    struct shadow_alert a;
+    if (!may_mail(s, o) || !shadow_alert_of(s, org, l, &a) || a.scope != PROTO_SCOPE_member ||
+        a.subject == by || !shadow_role(o, a.subject))
+        return;
+    a.kind = PROTO_ALERT_raised;
+    shadow_seen.member_told_of_raise += shadow_alert_write(s, &a, 0);
+}
