@@ -27,7 +27,10 @@ static inline bool admin_is_fixed_column(const struct admin_operation *op,
     case PROTO_QUERY_orgs:
         return strcmp(f->name, "set_aside") != 0 && strcmp(f->name, "ceiling") != 0;
     case PROTO_QUERY_keys:
-        return strcmp(f->name, "children") != 0 && strcmp(f->name, "has_children") != 0;
+        return strcmp(f->name, "children") != 0 && strcmp(f->name, "has_children") != 0 &&
+               strcmp(f->name, "blocked_by") != 0;
+    case PROTO_QUERY_invites:
+        return strcmp(f->name, "lead") != 0 && strcmp(f->name, "finance") != 0;
     case PROTO_QUERY_usage:
     case PROTO_QUERY_calls:
     case PROTO_QUERY_facts:

@@ -294,6 +294,8 @@ test('F102 member invite names a lead or finance, and member import only warns',
     const { link } = await update('--finance', 'yes');
     assert.deepEqual(await invited(), ['red', true, true]);
     assert.match(await screen(org, 'invite list'), /lead.*finance/);
+    assert.match((await admin.send('invite/list?format=csv')).text, /^invite,.*,log_id\n/);
+    assert.match((await admin.send('key/list?format=csv')).text, /^key,.*,maker\n/);
     const person = signedIn(url, await stranger(url).send('invite/accept', { token: secretOf(link) }));
     assert.deepEqual(terms(await person.ok('whoami')), ['red', true, true]);
     await update('--team', 'blue', '--lead', 'yes');
