@@ -99,7 +99,7 @@ test('F36_an_admin_changes_none_of_the_operators_terms', async () => {
     for (const [name, { type }] of Object.entries(properties)) {
         const value = name === 'ceiling' ? 'standard' : { integer: 1, boolean: true, string: '1', array: ['a'] }[type];
         const { status } = await admin.send('org/set', { low_balance: '5', [name]: value });
-        assert.equal(status, name === 'low_balance' ? 200 : 403, name);
+        assert.equal(status, ['low_balance', 'refusal_mail'].includes(name) ? 200 : 403, name);
     }
     // At the ledger's own port, too; and a captured session of the operator cannot make itself last.
     const file = join(cluster.dir, 'stolen');

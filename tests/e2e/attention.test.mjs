@@ -183,6 +183,7 @@ test('F80 each role sees its own part, and status without a token names no organ
 });
 
 test('F80 members are mailed at 80 % and at a refusal, once an admin has turned that on', async () => {
+    await acme.ctl('org', 'set', '--refusal-mail', 'no'); // Otherwise the owner hears of the early member.
     await acme.budget('member', '*', '0.5');
     const spend = async (email) => {
         const { api_key: own } = await (await join(cluster, 'acme', email)).ok('key/create', { label: 'laptop' });

@@ -202,5 +202,13 @@ test('org set names cluster upgrade below level 18', async (t) => {
     old.bin = undefined;
     const org = await Tenant.create(old, 'acme', { args: ['--ceiling', 'standard'] });
     assert.equal((await org.show()).ceiling, 'standard');
+    assert.match((await org.tryCtl('org', 'set', '--refusal-mail', 'yes')).json.error.message, /level 18/);
     assert.match((await org.tryCtl(...STRICT)).json.error.message, /the strict ceiling needs feature level 18: run 'holdfastctl cluster upgrade'/);
+
+    await old.killNode(1);
+    await old.startNode(1);
+    await until('level 18', async () => (await old.tryCtl('cluster', 'upgrade')).status === 0);
+    assert.equal((await org.show()).refusal_mail, false, 'an older organisation must ask for these mails');
+    await org.ctl('org', 'set', '--refusal-mail', 'yes');
+    assert.equal((await org.show()).refusal_mail, true);
 });

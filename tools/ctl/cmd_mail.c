@@ -220,6 +220,6 @@ const struct args_command cmd_mail = {
     .notes = "If the server accepts the test mail, the command changes edge.conf on this machine, "
              "and reloads the edge. With --to alone, it only tests the present settings. See "
              "docs/guides/alerts.md.",
-    .example = "holdfastctl mail --server smtp://mail.example.com:587 --user holdfast "
+    .example = "holdfastctl mail --server smtp://mail.example.com:587 --user holdfast \\\n"
                "--from alerts@example.com --to you@example.com\n"
                "holdfastctl mail --to you@example.com"};
