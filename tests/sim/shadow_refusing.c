@@ -31,7 +31,13 @@ static struct shadow_streak *streak_of(struct shadow *s, unsigned org, const str
 
 struct shadow_streak *shadow_mark_of(struct shadow *s, unsigned org, const struct shadow_line *l)
 {
-    struct shadow_streak *mark = streak_of(s, org, l, true);
+    struct shadow_line line = *l;
+    if (l->counter) { /* The line of an open hold leaves these to its counter. */
+        line.instance = l->counter->instance;
+        line.start_us = l->counter->start_us;
+        line.end_us = l->counter->end_us;
+    }
+    struct shadow_streak *mark = streak_of(s, org, &line, true);
     if (mark->mailed == 0)
         mark->used_us = s->clock_us;
     return mark;
