@@ -172,6 +172,8 @@ static void invite_make(const struct draw *x)
     v->secret = new_secret(x);
     v->mail = rare(x, 2);
     v->keep = rare(x, 4);
+    v->lead = shadow_level(x->s) >= 18 && p->invites % 3 == 1 && (v->team || v->keep);
+    v->finance = shadow_level(x->s) >= 18 && p->invites % 5 == 2;
     if (p->signed_up && rare(x, 8) && draw_send_by(x, RANKS(3, 4))) { /* uses up its tries */
         v->role = PROTO_ROLE_viewer;
         v->keep = false;

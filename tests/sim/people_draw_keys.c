@@ -14,6 +14,13 @@ void draw_new_key(const struct draw *x, struct proto_str *public, struct proto_h
     *secret = secret_of(n);
 }
 
+struct proto_str draw_sign_in_label(struct proto_str public)
+{
+    static char text[16];
+    (void)snprintf(text, sizeof text, "sign-in-%.6s", public.p + public.n - 6);
+    return proto_str_of(text);
+}
+
 void draw_key_create(const struct draw *x)
 {
     struct proto_key_create *v = &x->c->body.key_create;
@@ -36,6 +43,8 @@ void draw_key_create(const struct draw *x)
     } else if (x->d->longest > 21) {
         draw_repeat(x, 40, 21);
     }
+    if (v->window == 0 && x->o->keys % 3 == 0)
+        v->label = draw_sign_in_label(v->public);
 }
 
 uint32_t people_key(struct people_dice *d, unsigned org)

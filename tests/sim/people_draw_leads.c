@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Random commands about a lead's raises. Such a raise needs a lead with a session and two suitable
- * budgets, which rarely meet by chance. So each draw supplies what is still missing.
+ * Random commands about a lead's blocks and raises. A raise needs a lead with a session and two
+ * suitable budgets, which rarely meet by chance. So each draw supplies what is still missing.
  */
 #include "tests/sim/people_parts.h"
 #include "tests/sim/shadow_leads.h"
@@ -64,6 +64,34 @@ static void raise_budget(const struct draw *x, uint32_t budget, uint32_t user)
                                     .amount = x->d->scale * below(x, 10)};
 }
 
+/* Blocks, unblocks, revokes or replaces the lead's latest key, or sometimes another key. */
+static void block_step(const struct draw *x, uint32_t lead)
+{
+    uint32_t key = x->o->keys;
+    while (key > 0 && (x->o->key[key].user != lead || x->o->key[key].revoked))
+        key--;
+    if (rare(x, 5))
+        key = people_key(x->d, x->org);
+    const bool blocked = x->o->key[key].blocked;
+    const bool has_room = x->o->keys + 30 < SHADOW_KEYS && x->s->creds + 60 < SHADOW_CREDS;
+    if (has_room && (key == 0 || (blocked && rare(x, 4)))) {
+        struct proto_key_create *v = &x->c->body.key_create;
+        x->c->head.kind = PROTO_CMD_key_create;
+        *v = (struct proto_key_create){.member = lead};
+        draw_new_key(x, &v->public, &v->secret);
+        v->label = rare(x, 2) ? draw_sign_in_label(v->public) : proto_str_of("cap");
+    } else if (blocked && rare(x, 3)) {
+        x->c->head.kind = PROTO_CMD_key_revoke;
+        x->c->body.key_revoke = (struct proto_key_revoke){.key = key};
+    } else {
+        x->c->head.kind = PROTO_CMD_key_set;
+        x->c->body.key_set =
+            (struct proto_key_set){.key = key,
+                                   .blocked = !blocked || rare(x, 3),
+                                   .given = 1u << offsetof(struct proto_key_set_nth, blocked)};
+    }
+}
+
 void draw_lead_step(const struct draw *x)
 {
     const struct proto_command_head as_operator = x->c->head;
@@ -77,6 +105,12 @@ void draw_lead_step(const struct draw *x)
     const uint32_t team = shadow_leads(x->o, l->user);
     if (team == 0 || team > LASTING_TEAMS || rare(x, 7)) {
         appoint(x, l->user, team == 1 ? 2 : 1);
+        return;
+    }
+    if (rare(x, 3)) {
+        block_step(x, l->user);
+        if (!rare(x, 4))
+            x->c->head = as_member;
         return;
     }
     const uint32_t user = rare(x, 5) ? draw_any_user(x) : l->user;

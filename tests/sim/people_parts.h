@@ -49,6 +49,7 @@ void draw_org_found(const struct draw *x);
 
 /* ---- people_draw_keys.c ---- */
 void draw_new_key(const struct draw *x, struct proto_str *public, struct proto_hash *secret);
+struct proto_str draw_sign_in_label(struct proto_str public);
 void draw_key_create(const struct draw *x);
 void draw_key_revoke(const struct draw *x);
 void draw_key_rotate(const struct draw *x);

@@ -273,6 +273,9 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_key_create *key = &c->body.key_create;
     if (c->head.kind == PROTO_CMD_org_set && (org->ceiling != 0 || org->refusal_mail))
         return 18;
+    if (c->head.kind == PROTO_CMD_invite_make &&
+        (c->body.invite_make.lead || c->body.invite_make.finance))
+        return 18;
     if (shadow_limits_target(c) ||
         (c->head.kind == PROTO_CMD_reserve && c->body.reserve.reroutes_limited))
         return 18;

@@ -76,6 +76,8 @@ struct shadow_key {
     bool revoked;
     struct shadow_key_list only;
     bool blocked;
+    bool lead_blocked, lead_may_lift; /* a lead has set the block; no admin has repeated it */
+    bool of_sign_in, given_up;        /* given_up: it is revoked when its block is lifted */
     bool watched; /* a stop of it is noticed: it has set money aside at level 15 or later */
     int64_t expires_us, spent;
     uint32_t daily_cuts;     /* 0: it has no children and pays no tools */

@@ -50,7 +50,10 @@ uint32_t shadow_invite_accept(struct shadow *s, unsigned org, uint32_t number)
 {
     const struct shadow_invite *v = &s->org[org].people.invite[number];
     shadow_invite_end(s, org, number, PROTO_INVITE_accepted);
-    return shadow_join(&s->org[org], &v->person, v->role, v->team);
+    const uint32_t user = shadow_join(&s->org[org], &v->person, v->role, v->team);
+    s->org[org].people.user[user].lead = v->lead && shadow_has_team(&s->org[org], v->team);
+    s->org[org].people.user[user].finance = v->finance;
+    return user;
 }
 
 static bool take_try(const struct shadow *s, struct shadow_org *o)
@@ -76,7 +79,7 @@ static unsigned may_make(struct shadow *s, unsigned org, const struct shadow_sen
         return shadow_vault(s, by, &v->vault);
     if (o->deleted)
         return PROTO_ORG_DELETED;
-    if (!shadow_has_team(o, v->team))
+    if (!shadow_has_team(o, v->team) || (v->lead && !v->team))
         return PROTO_TEAM_UNKNOWN;
     if (has_org && home == org)
         return PROTO_ALREADY_MEMBER;
@@ -108,6 +111,8 @@ static void make(struct shadow *s, unsigned org, const struct shadow_sender *by,
     p->invite[number] = (struct shadow_invite){.person = v->person,
                                                .role = v->role,
                                                .team = v->team,
+                                               .lead = v->lead,
+                                               .finance = v->finance,
                                                .maker = token ? by->login->maker : by->user,
                                                .token = token,
                                                .by_operator = by->role == PROTO_ROLE_operator,

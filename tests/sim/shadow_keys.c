@@ -104,6 +104,35 @@ void shadow_maker_leaves(struct shadow *s, unsigned org, uint32_t user)
                                                   .subject = user});
 }
 
+static bool is_sign_in(const struct proto_key_create *v)
+{
+    return v->label.n >= 8 && memcmp(v->label.p, "sign-in-", 8) == 0 && v->public.n >= 6 &&
+           memcmp(v->label.p + v->label.n - 6, v->public.p + v->public.n - 6, 6) == 0;
+}
+
+static bool block_binds(const struct shadow *s, const struct shadow_key *k)
+{
+    return shadow_level(s) >= 18 && k->user && k->blocked && (k->lead_blocked || k->of_sign_in);
+}
+
+static bool is_barred(const struct shadow *s, const struct shadow_org *o, uint32_t user,
+                      const struct shadow_sender *by, const struct proto_key_create *v)
+{
+    for (const struct shadow_key *k = o->key + 1; k <= o->key + o->keys; k++)
+        if (k->user == user && !k->revoked && block_binds(s, k) &&
+            (is_sign_in(v) || (k->lead_blocked && by->role == PROTO_ROLE_member)))
+            return true;
+    return false;
+}
+
+static void set_block(struct shadow_key *k, bool blocked, bool by_lead)
+{
+    if (blocked != k->blocked)
+        k->lead_blocked = k->lead_may_lift = blocked && by_lead;
+    k->lead_may_lift &= by_lead;
+    k->blocked = blocked;
+}
+
 static bool is_run_label(const char *label)
 {
     return strlen(label) == 16 && strncmp(label, "run-", 4) == 0 &&
@@ -121,7 +150,7 @@ static void end_runs(struct shadow *s, unsigned org, uint32_t user)
             b->limit == PROTO_NO_LIMIT)
             continue;
         const struct shadow_key *k = &o->key[b->subject];
-        if (!k->revoked && has_expired(s, k) && is_run_label(k->label.s)) {
+        if (!k->revoked && has_expired(s, k) && is_run_label(k->label.s) && !block_binds(s, k)) {
             shadow_key_revoke(s, org, b->subject);
             shadow_seen.run_ended++;
         }
@@ -147,6 +176,8 @@ static void key_create(struct shadow *s, unsigned org, const struct shadow_sende
     shadow_code(r, !shadow_has_team(o, v->team) ? PROTO_TEAM_UNKNOWN
                    : personal                   ? may_have_key(o, user, v->team)
                                                 : PROTO_OK);
+    if (r->code != PROTO_TEAM_UNKNOWN && is_barred(s, o, user, by, v))
+        shadow_code(r, PROTO_FORBIDDEN);
     if (r->code == PROTO_OK && shadow_secret_taken(s, &v->secret))
         shadow_code(r, PROTO_KEY_EXISTS); /* public parts follow the secret in these streams */
     if (r->code != PROTO_OK)
@@ -156,6 +187,7 @@ static void key_create(struct shadow *s, unsigned org, const struct shadow_sende
     o->key[++o->keys] = (struct shadow_key){.team = user ? team_of(o, user) : v->team,
                                             .user = user,
                                             .blocked = v->blocked,
+                                            .of_sign_in = user && is_sign_in(v),
                                             .only = shadow_only_entry(v->models.n, v->models.e),
                                             .expires_us = v->expires_us,
                                             .env = shadow_name_of(v->env),
@@ -193,8 +225,12 @@ static void key_change(struct shadow *s, unsigned org, const struct shadow_sende
     }
     if (n == 0 || n > o->keys) {
         shadow_code(r, PROTO_KEY_UNKNOWN);
-    } else if (o->key[n].revoked) {
+    } else if (o->key[n].revoked || (rotate && o->key[n].given_up)) {
         shadow_code(r, PROTO_KEY_REVOKED);
+    } else if (!rotate && (by->key || by->role == PROTO_ROLE_member) &&
+               block_binds(s, &o->key[n])) {
+        o->key[n].given_up = true;
+        shadow_code(r, PROTO_OK);
     } else if (!rotate) {
         shadow_key_revoke(s, org, n);
         shadow_code(r, PROTO_OK);
@@ -208,14 +244,15 @@ static void key_change(struct shadow *s, unsigned org, const struct shadow_sende
             old->works_until_us = old->stale || !overlap_us ? NEVER : shadow_now(s) + overlap_us;
             old->stale = true;
         }
+        o->key[n].of_sign_in &= shadow_level(s) >= 18;
         shadow_children_rotate(s, org, n, overlap_us);
         add_cred(s, org, n, &c->body.key_rotate.secret, by);
         shadow_created(r, n);
     }
 }
 
-static void key_set(struct shadow *s, unsigned org, const struct proto_key_set *c,
-                    struct proto_result *r)
+static void key_set(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                    const struct proto_key_set *c, struct proto_result *r)
 {
     struct shadow_org *o = &s->org[org];
     const bool exists = c->key > 0 && c->key <= o->keys;
@@ -235,15 +272,19 @@ static void key_set(struct shadow *s, unsigned org, const struct proto_key_set *
         shadow_children_allow(s, k, c->children);
     o->rules_version += moves;
     if (later >> offsetof(struct proto_key_set_nth, blocked) & 1)
-        k->blocked = c->blocked;
-    if (c->given == 0 || c->given & 2)
+        set_block(k, c->blocked, by->role == PROTO_ROLE_member);
+    if (c->given == 0 || c->given & 2) {
         k->label = shadow_name_of(c->label);
+        k->of_sign_in &= shadow_level(s) >= 18;
+    }
     if (c->given == 0 || c->given & 4)
         k->env = shadow_name_of(c->env);
     if (c->given == 0 || c->given & 8)
         k->expires_us = c->expires_us;
     if (c->given == 0 || c->given & 16)
         k->only = shadow_only_entry(c->models.n, c->models.e);
+    if (k->given_up && !k->blocked)
+        shadow_key_revoke(s, org, c->key);
 }
 
 /* These streams delete no team that has limits, rules, or other budgets than defaults. */
@@ -284,7 +325,7 @@ void shadow_keys(struct shadow *s, unsigned org, const struct shadow_sender *by,
         key_create(s, org, by, &c->body.key_create, r);
         break;
     case PROTO_CMD_key_set:
-        key_set(s, org, &c->body.key_set, r);
+        key_set(s, org, by, &c->body.key_set, r);
         break;
     default:
         key_change(s, org, by, c, r);

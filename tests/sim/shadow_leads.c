@@ -18,6 +18,18 @@ bool shadow_has_lead(const struct shadow_org *o, uint32_t member)
     return shadow_team_has_lead(o, team_of(o, member));
 }
 
+/* ---- blocks ---- */
+
+bool shadow_lead_may_set_key(const struct shadow_org *o, uint32_t lead,
+                             const struct proto_key_set *v)
+{
+    if (v->key == 0 || v->key > o->keys ||
+        (v->given & ~1u) != 1u << offsetof(struct proto_key_set_nth, blocked))
+        return false;
+    const struct shadow_key *k = &o->key[v->key];
+    return leads(o, lead, k->team) && (v->blocked || !k->blocked || k->lead_may_lift);
+}
+
 /* ---- raises ---- */
 
 static bool caps_team(const struct shadow_budget *b, uint32_t team)

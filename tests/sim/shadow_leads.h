@@ -11,6 +11,8 @@ unsigned shadow_lead_raise_code(const struct shadow_org *o, uint32_t team,
                                 const struct shadow_budget *b, uint32_t user);
 bool shadow_lead_may_raise(const struct shadow_org *o, const struct shadow_budget *b,
                            uint32_t user);
+bool shadow_lead_may_set_key(const struct shadow_org *o, uint32_t lead,
+                             const struct proto_key_set *v);
 /* Call this before the user leaves the team. */
 void shadow_lead_raises_end(struct shadow *s, unsigned org, uint32_t user);
 /* Call this after a budget has changed from `was` to `is`. */

@@ -148,6 +148,8 @@ void shadow_change_team(struct shadow *s, unsigned org, uint32_t user, uint32_t 
     o->people.user[user].team = team;
     if (team != former)
         o->people.user[user].lead = false;
+    if (team != former && shadow_level(s) >= 18)
+        shadow_move_keys(s, org, user, team, false);
     for (uint32_t i = 1; team && team != former && i <= o->budgets; i++) {
         if (!is_default(&o->budget[i]) || o->budget[i].team != team)
             continue;

@@ -54,6 +54,7 @@ struct shadow_invite {
     /* `end` is the final state (accepted, revoked or replaced), or 0 if there is none yet. */
     unsigned role, end;
     uint32_t team, maker, token;
+    bool lead, finance;
     bool by_operator, orphan; /* `orphan` says that the inviter has since been removed. */
     int64_t until_us;
 };
@@ -278,6 +279,8 @@ uint32_t shadow_member_named(struct proto_str name);
 void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own);
 /* The defaults of the new team go on with what the user has spent. */
 void shadow_change_team(struct shadow *s, unsigned org, uint32_t user, uint32_t team);
+/* Moves all of the user's keys, or only the keys of sign-ins. */
+void shadow_move_keys(struct shadow *s, unsigned org, uint32_t user, uint32_t team, bool all);
 void shadow_left(const struct shadow_line *line, unsigned n, struct proto_reserved *r);
 
 /* ---- shadow_people_check.c ---- */

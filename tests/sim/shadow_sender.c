@@ -144,6 +144,9 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_key_rotate:
     case PROTO_CMD_child_end:
         return rank >= 2;
+    case PROTO_CMD_key_set:
+        return rank >= 3 ||
+               (shadow_level(s) >= 18 && by->user && shadow_leads(&s->org[by->org], by->user));
     case PROTO_CMD_budget_raise:
         return rank >= 3 || (by->user && shadow_leads(&s->org[by->org], by->user));
     case PROTO_CMD_token_create:
@@ -335,7 +338,7 @@ static bool stops(struct shadow *s, const struct shadow_sender *by, const struct
     const struct shadow_org *o = &s->org[by->org];
     const uint32_t key = c->body.key_revoke.key;
     if (c->head.kind == PROTO_CMD_key_revoke)
-        return key > 0 && key <= o->keys && !o->key[key].revoked;
+        return key > 0 && key <= o->keys && !o->key[key].revoked && !o->key[key].given_up;
     if (c->head.kind == PROTO_CMD_child_end)
         return shadow_child_can_end(s, shadow_child_find(s, by->org, c->body.child_end.child));
     if (c->head.kind == PROTO_CMD_sessions_end)

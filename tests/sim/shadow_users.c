@@ -150,7 +150,7 @@ static unsigned may_sign_out(const struct shadow_org *o, const struct shadow_cre
     const struct shadow_key *k = &o->key[cred->key];
     if (named || cred->child || cred->stale || !k->user || !k->expires_us)
         return PROTO_FORBIDDEN;
-    return k->revoked ? PROTO_KEY_REVOKED : PROTO_OK;
+    return k->revoked || k->given_up ? PROTO_KEY_REVOKED : PROTO_OK;
 }
 
 unsigned shadow_people_may(const struct shadow *s, unsigned org, const struct shadow_sender *by,
@@ -165,6 +165,10 @@ unsigned shadow_people_may(const struct shadow *s, unsigned org, const struct sh
             return may_sign_out(o, by->key, c->body.key_revoke.key);
         return by->role != PROTO_ROLE_member || is_own_key(o, by->user, c) ? PROTO_OK
                                                                            : PROTO_FORBIDDEN;
+    case PROTO_CMD_key_set:
+        if (by->role != PROTO_ROLE_member)
+            return PROTO_OK;
+        return shadow_lead_may_set_key(o, by->user, &c->body.key_set) ? PROTO_OK : PROTO_FORBIDDEN;
     case PROTO_CMD_invite_make:
         return may_give(s, by, c->body.invite_make.role);
     case PROTO_CMD_invite_revoke:
@@ -202,11 +206,13 @@ bool shadow_is_last_owner(const struct shadow_org *o, uint32_t user)
            (o->access.member[user].blocked ? shadow_owners(o) : able) == 1;
 }
 
-static void move_keys(struct shadow *s, unsigned org, uint32_t user, uint32_t team)
+void shadow_move_keys(struct shadow *s, unsigned org, uint32_t user, uint32_t team, bool all)
 {
     struct shadow_org *o = &s->org[org];
     for (uint32_t i = 1; i <= o->keys; i++) {
         if (o->key[i].user != user || o->key[i].revoked || o->key[i].team == team)
+            continue;
+        if (!all && !o->key[i].of_sign_in)
             continue;
         o->key[i].team = team;
         o->rules_version++;
@@ -235,7 +241,7 @@ static unsigned set(struct shadow *s, unsigned org, const struct proto_member_se
     if (GIVES(member_set, v, finance))
         u->finance = v->finance;
     if (v->move_keys)
-        move_keys(s, org, v->member, shadow_has_team(o, team) ? team : 0);
+        shadow_move_keys(s, org, v->member, shadow_has_team(o, team) ? team : 0, true);
     if (GIVES(member_set, v, detach_sso) && v->detach_sso) {
         u->detached |= shadow_level(s) >= 8 && !proto_hash_none(&u->identity);
         u->identity = none;
