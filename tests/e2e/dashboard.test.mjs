@@ -297,7 +297,7 @@ test('F36_a_viewer_sees_one_org_and_no_button_until_the_token_is_revoked', async
     await press('Sign in');
     for (const title of await pageTitles(page)) {
         await visit(page, title);
-        assert.equal(await page.locator('main button:not(.sort)').count(), 0, title);
+        assert.equal(await page.locator('main button:not(.sort, .row-opener)').count(), 0, title);
     }
     await page.goto(`${cluster.made.web}/#/keys?org=${acme.org}`);
     await page.locator('.notices .banner').waitFor();

@@ -353,7 +353,7 @@ test('F33_no_page_offers_or_asks_what_its_role_is_refused', async () => {
         assert.deepEqual(['My keys', 'Members', 'Admin tokens', 'Audit log'].filter((title) => !titles.includes(title)), absent);
         for (const title of only ?? titles) {
             await visit(page, title);
-            const actions = await page.locator('main :is(button:not(.sort), a[download])').evaluateAll((all) => all.map((one) => one.ariaLabel ?? one.textContent));
+            const actions = await page.locator('main :is(button:not(.sort, .row-opener), a[download])').evaluateAll((all) => all.map((one) => one.ariaLabel ?? one.textContent));
             assert.deepEqual(actions.filter((action) => !offered.test(action)), [], title);
             assert.equal(await page.locator('.notices .banner, main img').count(), 0, title);
         }

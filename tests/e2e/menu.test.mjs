@@ -83,6 +83,16 @@ test('F46_the_keyboard_reaches_the_tabs', async () => {
     assert.deepEqual(await owner.locator('nav [aria-current]').allTextContents(), ['People', 'Teams']);
 });
 
+test('F102_settings_switch_the_mails_about_refusals_off_and_on', async () => {
+    await visit(owner, 'Settings');
+    for (const [action, isOn] of [['Stop these mails', false], ['Send these mails', true]]) {
+        await pressButton(owner, action);
+        await pressButton(owner.getByRole('dialog'), action);
+        await owner.locator('dialog').waitFor({ state: 'detached' });
+        assert.equal((await machine.ctl('org', 'show')).refusal_mail, isOn);
+    }
+});
+
 test('F102_settings_let_the_owner_set_the_time_zone_and_no_other_term', async () => {
     await visit(owner, 'Settings');
     await pressButton(owner, 'Change time zone');

@@ -125,7 +125,7 @@ test('F42_an_owner_buys_and_cancels_a_plan_and_a_viewer_only_reads', async () =>
     await page.route('**/payment/list*', (route) => route.fulfill({ json: { payments } }));
     await openBilling((await acme.ctl('web', '--role', 'viewer')).link);
     await shows('Top-up #2');
-    assert.equal(await page.locator('main button, a[href^=javascript]').count(), 0);
+    assert.equal(await page.locator('main button:not(.row-opener), a[href^=javascript]').count(), 0);
     await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
