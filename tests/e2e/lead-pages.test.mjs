@@ -86,7 +86,7 @@ test('F102_calls_name_the_member_in_two_lines_on_a_phone_and_an_opened_row_shows
     assert.ok((await call.boundingBox()).height < 70);
     assert.deepEqual(await row('dev8@').first().locator('td:visible').allInnerTexts(), ['dev8@example.com', 'Refused']);
     await pressButton(call, 'Whole row');
-    await page.evaluate(() => window.dispatchEvent(new Event('refresh')));
+    await page.evaluate(() => globalThis.dispatchEvent(new Event('refresh')));
     await upToDate(page);
     assert.deepEqual(await call.locator('td:visible').allTextContents(), await call.locator('td:not(:empty)').allTextContents());
 });
