@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/cache.h"
 
+#include "ledger/core/cache_lines.h"
 #include "proto/base/check.h"
 
 #include <errno.h>
@@ -316,7 +317,7 @@ static inline void walk(const struct core_list *l, size_t i, size_t before, size
 {
     enum { AHEAD = 12 };
     if (i + AHEAD < l->n)
-        core_fetch_lines((const uint8_t *)l->e[i + AHEAD] - before, before + bytes);
+        core_prefetch_lines((const uint8_t *)l->e[i + AHEAD] - before, before + bytes);
 }
 
 static void trim(struct core_cache *c, struct core_cache_part *p)

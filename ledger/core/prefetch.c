@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/prefetch.h"
 
+#include "ledger/core/cache_lines.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/steps.h"
@@ -39,7 +40,7 @@ static void fetch(struct core_machine *m, struct wanted *w, size_t bytes)
 {
     w->r = core_cache_table_guess(&m->cache.part[w->life].table, w->hash);
     if (w->r)
-        core_fetch_lines((const uint8_t *)w->r - w->klen, w->klen + sizeof *w->r + bytes);
+        core_prefetch_lines((const uint8_t *)w->r - w->klen, w->klen + sizeof *w->r + bytes);
 }
 
 static void fetch_member(const struct wanted *w, size_t offset)
