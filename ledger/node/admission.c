@@ -7,7 +7,6 @@
 #include "proto/level.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 static enum proto_code not_ready(struct node *n, const char *format, unsigned long long node,
                                  unsigned long long other)
@@ -66,7 +65,7 @@ static enum proto_code admit_transfer(struct node *n, uint32_t to)
 static enum proto_code admit_set_time(struct node *n, int64_t time_us)
 {
     const int64_t wall_us = n->view.now.wall_us;
-    if (llabs(time_us - wall_us) > CLOCK_GUARD_APART_US)
+    if (time_us < wall_us - CLOCK_GUARD_APART_US || time_us > wall_us + CLOCK_GUARD_APART_US)
         return not_ready(n, "the clock of node %llu, which leads, is more than 60 s off that time",
                          n->view.self, 0);
     if (core_machine_time(n->machine) - wall_us <= CLOCK_GUARD_APART_US)

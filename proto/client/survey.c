@@ -9,6 +9,14 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
+
+/* Limits a time that a node has sent, so that sums of a few times cannot overflow. */
+static int64_t bounded_time(int64_t time_us)
+{
+    const int64_t most_us = INT64_MAX / 16; /* over 18,000 years */
+    return MAX(-most_us, MIN(time_us, most_us));
+}
 
 /* "peer_2_stuck_ms" and the like. */
 static void read_other(struct survey_node *n, const struct proto_fact *f)
@@ -88,7 +96,7 @@ static bool read_risk(struct risk_facts *risks, const struct proto_fact *f)
     if (proto_str_is(f->name, RISK_FACT_LOCAL_BACKUP)) {
         risks->local_backup = true;
     } else if (proto_str_is(f->name, RISK_FACT_UPGRADED)) {
-        risks->upgraded_us = f->number;
+        risks->upgraded_us = bounded_time(f->number);
     } else if (proto_str_is(f->name, RISK_FACT_MISSED_NODE)) {
         risks->missed_node.id = (uint32_t)f->number;
         attention_copy_text(risks->missed_node.text, sizeof risks->missed_node.text, f->text);
@@ -144,7 +152,7 @@ static void read_fact(struct survey_node *n, const struct proto_fact *f)
     else if (proto_str_is(f->name, "seeding"))
         n->seeding = f->number;
     else if (proto_str_is(f->name, "clock"))
-        n->clock_us = f->number;
+        n->clock_us = bounded_time(f->number);
     else if (proto_str_is(f->name, "changing"))
         n->changing = f->number != 0;
     else if (proto_str_is(f->name, "usage_lag"))
@@ -175,6 +183,7 @@ static void on_status(void *arg, const struct ledger_answer *a)
     if (a->outcome == LEDGER_ANSWERED && a->status) {
         n->reachable = true;
         n->s = *a->status;
+        n->s.clock_us = bounded_time(n->s.clock_us);
         read_facts(n);
         n->clock_offset_us = n->clock_us - base_wall_us();
         (void)snprintf(n->role, sizeof n->role, "%.*s", (int)a->status->role.n, a->status->role.p);
