@@ -4,6 +4,7 @@
 #include "edge/base/sender.h"
 #include "proto/admin/person.h"
 #include "proto/base/format.h"
+#include "proto/base/typed.h"
 #include "proto/http/response.h"
 #include "proto/text/printed.h"
 
@@ -135,10 +136,24 @@ static void write_error(struct admin_call *c, const char *code, const char *mess
         yyjson_mut_obj_add_str(c->doc, error, "field", field);
 }
 
+/* Returns a copy in which '?' replaces each byte that is not UTF-8. A message may quote a request,
+ * and may have been cut inside a character. It could not be written as JSON then. */
+static const char *as_utf8(struct admin_call *c, const char *message)
+{
+    char *copy = (char *)yyjson_mut_get_str(yyjson_mut_strcpy(c->doc, message));
+    if (copy == NULL)
+        return message;
+    const size_t n = strlen(copy);
+    for (size_t at = base_typed_utf8(copy, n); at < n; at += base_typed_utf8(copy + at, n - at))
+        copy[at] = '?';
+    return copy;
+}
+
 bool admin_call_fail_as(struct admin_call *c, int status, const char *code, const char *message,
                         const char *field)
 {
     fail_attempt(c, status, code);
+    message = as_utf8(c, message);
     c->out = yyjson_mut_obj(c->doc);
     if (c->write_error != NULL)
         c->write_error(c, status, message, field);
@@ -158,7 +173,7 @@ bool admin_call_fail(struct admin_call *c, int status, const char *code, const c
 bool admin_call_fail_field(struct admin_call *c, const char *field, const char *why)
 {
     char message[ADMIN_WHY_MAX];
-    (void)snprintf(message, sizeof message, "%s%s", field, why);
+    (void)snprintf(message, sizeof message, "%.*s%s", ADMIN_WHY_MAX / 2, field, why);
     return admin_call_fail_as(c, 400, "invalid", message, field);
 }
 
