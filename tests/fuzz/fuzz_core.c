@@ -1,224 +1,236 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The state machine with fuzzed log entries: commands built from the input, and raw bytes. The
- * machine has an org, a key, a budget, prices and money. After each entry the accounts sum to 0,
- * there is no drift, no balance is negative, and every result can be decoded. A second machine with
- * the same entries has the same chain. An entry that is not a batch is a final error (-EPROTO),
- * never a crash.
+ * The state machine. The first line of the input is its feature level; any other text than a level
+ * means the newest. The machine starts with the records of `furniture`. Each further line is
+ *   a command or a query, as in message_json.h,
+ *   an array of commands, which make one log entry,
+ *   a number of seconds that pass, or
+ *   a '!', after which the rest of the input is a log entry.
+ *
+ * After each entry the accounts sum to 0, there is no drift, and no balance is negative. Every
+ * result and row can be decoded. A second machine, which gets no queries and no trials, has the same
+ * chain. A damaged entry is a final error, never a crash. FUZZ_TRACE=1 prints each result's code.
  */
-#include "ledger/core/core.h"
-#include "proto/price.h"
-#include "tests/fuzz/fill.h"
+#include "ledger/node/admission.h"
+#include "ledger/node/node_state.h"
+#include "proto/admin/admin.h"
+#include "proto/text/each.h"
+#include "tests/fuzz/fuzz.h"
+#include "tests/fuzz/machine.h"
 
-#include <errno.h>
+enum { LINES_MAX = 64, COMMANDS_MAX = 16, PAUSE_MAX_S = 400 * 86400 };
+#define START_US INT64_C(1767225600000000) /* 2026-01-01 */
 
-enum { OPERATOR = 1, KEY = 2, ENTRIES_MAX = 24, COMMANDS_MAX = 12 };
-#define START_US INT64_C(1767225600000000)
-
-struct twin {
-    struct core_machine *m[2];
-    uint64_t index;
-    int64_t clock_us;
-    unsigned ids;
+static const struct {
+    uint32_t level;
+    const char *command;
+} furniture[] = {
+    {1,
+     "{'do':'key_create','cred':'operator','org':1,'team':1,'public':'0000key1','secret':'key'}"},
+    {1, "{'do':'deposit','cred':'operator','org':1,'amount':20000000000}"},
+    {1, "{'do':'grant','cred':'operator','org':1,'amount':1000}"},
+    {1, "{'do':'budget_put','cred':'operator','org':1,'scope':1,'window':3,'mode':1,'status':402,"
+        "'limit':100000000000}"},
+    {1, "{'do':'price_import','cred':'operator','version':1,'source':'fuzz','first':1,'count':2,"
+        "'last':true,'rows':[['big',9000,900,[[0,0,0,2000000000000],[0,1,0,8000000000000]]],"
+        "['small',9000,900,[[0,0,0,100000000000],[0,1,0,400000000000]]]]}"},
+    {1, "{'do':'service_make','cred':'operator','name':'courier','rights':1,'secret':'courier'}"},
+    {PROTO_LEVEL_PROVIDERS,
+     "{'do':'service_make','cred':'operator','name':'edge','rights':30,'secret':'edge'}"},
+    {PROTO_LEVEL_PEOPLE, "{'do':'invite_make','cred':'operator','org':1,'vault':'v','person':'ann',"
+                         "'address':'ann','role':6,'seed':'1','secret':'link1'}"},
+    {PROTO_LEVEL_PEOPLE, "{'do':'invite_accept','cred':'link1','secret':'owner'}"},
+    {PROTO_LEVEL_PEOPLE, "{'do':'invite_make','cred':'operator','org':1,'vault':'v','person':'bob',"
+                         "'address':'bob','role':7,'team':1,'seed':'2','secret':'link2'}"},
+    {PROTO_LEVEL_PEOPLE, "{'do':'invite_accept','cred':'link2','secret':'member'}"},
+    {PROTO_LEVEL_PEOPLE,
+     "{'do':'key_create','cred':'member','public':'0000key2','secret':'personal','personal':true}"},
 };
-static uint8_t payload[PROTO_BATCH_BYTES + PROTO_COMMAND_MAX];
 
-static int apply(struct twin *t, const void *p, size_t n)
+static struct machine machine, twin;
+static bool traces;
+
+static struct machine_checkpoint *checkpoint_of(unsigned long level)
 {
-    int rv[2];
-    struct core_position at[2];
-    t->index++;
-    for (int i = 0; i < 2; i++) {
-        struct core_outcome out = {0};
-        rv[i] = core_machine_apply(t->m[i], t->index, 1, p, n, &out);
-        for (uint32_t k = 0; rv[i] == 0 && k < out.n; k++) {
-            struct proto_result r;
-            FUZZ_HOLDS(
-                proto_result_get(out.results + out.items[k].offset, out.items[k].length, &r, NULL));
-        }
-        core_machine_position(t->m[i], &at[i]);
+    static struct machine_checkpoint checkpoints[PROTO_LEVEL_LATEST + 1];
+    if (level < PROTO_LEVEL_FIRST || level > PROTO_LEVEL_LATEST)
+        level = PROTO_LEVEL_LATEST;
+    if (checkpoints[level].at.index == 0) {
+        traces = getenv("FUZZ_TRACE") != NULL;
+        machine_found(&machine, (uint32_t)level, START_US);
+        for (size_t i = 0; i < sizeof furniture / sizeof *furniture; i++)
+            if (furniture[i].level <= level)
+                machine_must(&machine, furniture[i].command);
+        machine_save(&machine, &checkpoints[level]);
     }
-    FUZZ_HOLDS(rv[0] == rv[1] && memcmp(&at[0].chain, &at[1].chain, sizeof at[0].chain) == 0);
-    if (rv[0] != 0) {
-        FUZZ_HOLDS(rv[0] == -EPROTO || rv[0] == -EUCLEAN);
-        FUZZ_HOLDS(core_machine_error(t->m[0])[0]);
-    }
-    return rv[0];
+    return &checkpoints[level];
 }
 
-static void check(struct twin *t)
+/* ---- properties ---- */
+
+static void trace(unsigned code)
+{
+    if (traces)
+        (void)fprintf(stderr, "    %s\n", proto_code_name(code));
+}
+
+static void check_results(const struct core_outcome *out)
+{
+    for (const struct core_item *item = out->items; item < out->items + out->n; item++) {
+        struct proto_result result;
+        FUZZ_HOLDS(proto_result_get(out->results + item->offset, item->length, &result, NULL));
+        trace(result.code);
+    }
+}
+
+static void check_accounts(void)
 {
     struct proto_uuid wrong;
-    FUZZ_HOLDS(core_machine_balanced(t->m[0], &wrong));
-    FUZZ_HOLDS(core_machine_drift(t->m[0]) == 0);
-    for (unsigned i = 1; i < 32; i++) {
+    FUZZ_HOLDS(core_machine_balanced(machine.core, &wrong));
+    FUZZ_HOLDS(core_machine_drift(machine.core) == 0);
+    for (unsigned i = 1; i < MESSAGE_UUIDS; i++) {
         struct core_balances b;
-        const struct proto_uuid org = fill_uuid(fill_ms, i);
-        if (core_machine_balances(t->m[0], &org, &b) != 0)
+        const struct proto_uuid *org = &machine.ids.numbered[i];
+        if (org->b[0] == 0 || core_machine_balances(machine.core, org, &b) != 0)
             continue;
         FUZZ_HOLDS(b.account[CORE_AVAILABLE] >= 0 && b.account[CORE_PROMO] >= 0);
         FUZZ_HOLDS(b.account[CORE_HELD] >= 0 && b.account[CORE_USAGE] >= 0);
     }
 }
 
-static void begin(struct twin *t, struct proto_writer *w, uint32_t n)
+static void check_answer(const struct proto_query *q)
 {
-    const struct proto_batch_header h = {
-        .format = PROTO_LOG_FORMAT, .machine = PROTO_MACHINE_VERSION, .stamp_us = t->clock_us};
-    *w = proto_writer_over(payload, sizeof payload);
-    proto_batch_begin(w, &h, n);
-}
-
-static void add(struct proto_writer *w, const struct proto_command *c)
-{
-    uint8_t bytes[PROTO_COMMAND_MAX];
-    const char *why;
-    struct proto_writer cw = proto_writer_over(bytes, sizeof bytes);
-    if (!proto_command_put(&cw, c) || !proto_command_seal(bytes, cw.n, &why))
-        cw.n = 0;
-    proto_batch_add(w, bytes, cw.n);
-}
-
-static void one(struct twin *t, struct proto_command *c, unsigned kind, unsigned cred, unsigned org)
-{
-    struct proto_writer w;
-    c->head.kind = (uint8_t)kind;
-    c->head.id = fill_uuid(fill_ms, 1000 + ++t->ids);
-    if (cred)
-        c->head.cred = fill_secret(cred);
-    if (org)
-        c->head.org = fill_uuid(fill_ms, org);
-    begin(t, &w, 1);
-    add(&w, c);
-    FUZZ_HOLDS(!w.full && apply(t, payload, w.n) == 0);
-}
-
-static void import(struct twin *t)
-{
-    uint8_t rows[PROTO_PRICE_MAX];
-    struct proto_price p = {.model = proto_str_of("model-a"), .max_input = 1000};
-    struct proto_writer w = proto_writer_over(rows, sizeof rows);
-    p.points.n = 1;
-    p.points.e[0] = (struct proto_point){.unit = PROTO_UNIT_input, .price = 2000000000000};
-    proto_price_put(&w, &p);
-    struct proto_command c = {.body.price_import = {.version = 1,
-                                                    .source = proto_str_of("fuzz"),
-                                                    .first = 1,
-                                                    .count = 1,
-                                                    .last = true,
-                                                    .rows = {(const char *)rows, (uint32_t)w.n}}};
-    one(t, &c, PROTO_CMD_price_import, OPERATOR, 0);
-}
-
-static void furnish(struct twin *t)
-{
-    const struct proto_str none = proto_str_of("");
-    const struct proto_hash operator= fill_secret(OPERATOR);
-    struct proto_command c = {
-        .body.genesis = {.cluster = {{0xcc}}, .machine = PROTO_MACHINE_VERSION, .seed = {{7}}}};
-    proto_sha256_of(operator.b, sizeof operator.b, &c.body.genesis.operator_hash);
-    one(t, &c, PROTO_CMD_genesis, 0, 0);
-    c = (struct proto_command){
-        .body.org_create = {
-            .name = proto_str_of("a"), .billing_day = 1, .fee_ppm = 20000, .allow_unpriced = true}};
-    one(t, &c, PROTO_CMD_org_create, OPERATOR, 1);
-    c = (struct proto_command){.body.key_create = {.public = proto_str_of("0000key1"),
-                                                   .secret = fill_secret(KEY),
-                                                   .label = none,
-                                                   .env = none}};
-    one(t, &c, PROTO_CMD_key_create, OPERATOR, 1);
-    c = (struct proto_command){
-        .body.deposit = {.amount = INT64_C(1) << 31, .reference = none, .reason = none}};
-    one(t, &c, PROTO_CMD_deposit, OPERATOR, 1);
-    one(t, &c, PROTO_CMD_grant, OPERATOR, 1);
-    c = (struct proto_command){.body.budget_put = {.selector = none,
-                                                   .limit = INT64_C(1) << 30,
-                                                   .status = 402,
-                                                   .label = none,
-                                                   .alerts = none}};
-    one(t, &c, PROTO_CMD_budget_put, OPERATOR, 1);
-    import(t);
-}
-
-/* An entry of commands. Most senders have the right, and most things that they name exist. */
-static int made(struct twin *t, struct fuzz_source *s)
-{
-    struct proto_writer w;
-    const uint32_t n = fuzz_byte(s) % (COMMANDS_MAX + 1);
-    begin(t, &w, n);
-    for (uint32_t i = 0; i < n; i++) {
-        struct proto_command c;
-        fill_command(s, &c);
-        const uint8_t how = fuzz_byte(s);
-        if (how < 0xc0) { /* an id that is not too old, and may have been used before */
-            const bool key = c.head.kind == PROTO_CMD_reserve || c.head.kind == PROTO_CMD_extend ||
-                             c.head.kind == PROTO_CMD_tally;
-            c.head.id = fill_uuid(t->clock_us / 1000, how % 32);
-            c.head.cred = fill_secret(key ? KEY : OPERATOR);
-            c.head.org = key || c.head.kind == PROTO_CMD_price_import
-                             ? (struct proto_uuid){{0}}
-                             : fill_uuid(fill_ms, 1 + how % 2);
-        }
-        add(&w, &c);
+    const unsigned kind = q->head.kind;
+    struct proto_answer answer = machine_ask(&machine, q);
+    trace(answer.code);
+    FUZZ_HOLDS(answer.n == 0 || proto_query_public(kind) || !proto_hash_none(&q->head.cred));
+    for (uint32_t i = 0; i < answer.n; i++) {
+        struct proto_str bytes;
+        union admin_row row;
+        FUZZ_HOLDS(proto_answer_row(&answer, &bytes) && admin_row_get(kind, bytes, &row));
     }
-    if (w.full)
-        return 0;
-    return apply(t, payload, w.n);
 }
 
-static int step(struct twin *t, struct fuzz_source *s)
+static void draw_challenge(void *ctx UNUSED, void *p, size_t n)
 {
-    const uint8_t how = fuzz_byte(s);
-    if (how < 0xd0)
-        return made(t, s);
-    if (how < 0xf0) { /* time passes */
-        struct proto_writer w;
-        t->clock_us += (int64_t)fuzz_number(s, 2) * (how & 1 ? 1000000 : 1000);
-        begin(t, &w, 0);
-        return apply(t, payload, w.n);
-    }
-    size_t n;
-    const uint8_t *p = fuzz_piece(s, sizeof payload, &n);
-    uint8_t *exact = fuzz_copy(p, n);
-    const int rv = apply(t, exact, n);
+    memcpy(p, &machine.ids.numbered[2], n);
+}
+
+/* The leader looks at a command before anybody has checked its credential. Here the command goes
+ * into the log whatever the leader says. */
+static void check_admission(struct proto_str sealed)
+{
+    static const struct node_config config = {
+        .cluster = {.nodes = {{.id = 1}, {.id = 2}, {.id = 3}}, .n_nodes = 3}};
+    static struct node leader;
+    static struct request request;
+    const struct request_command c = {
+        .request = &request, .p = (const uint8_t *)sealed.p, .n = sealed.n};
+    const char *reason;
+    leader.config = &config;
+    leader.machine = machine.core;
+    leader.io.random = draw_challenge;
+    leader.token_reset = (struct token_reset){0};
+    leader.view = (struct view){
+        .now = {.mono_ms = 1, .wall_us = START_US},
+        .self = 1,
+        .membership = VIEW_VOTER,
+        .peer = {{.id = 2, .voter = true, .heard_ms = 1, .level = PROTO_LEVEL_LATEST - 1},
+                 {.id = 3, .voter = true}},
+        .n = 2};
+    (void)node_admit(&leader, &c, &reason);
+    FUZZ_HOLDS(proto_utf8_clean(proto_str_of(reason)));
+}
+
+/* ---- steps; each returns false after a final error ---- */
+
+static bool apply(struct proto_str entry)
+{
+    struct core_position at, twin_at;
+    struct core_outcome out;
+    uint8_t *exact = fuzz_copy(entry.p, entry.n);
+    core_machine_position(machine.core, &at);
+    const int rv = core_machine_apply(twin.core, at.index + 1, 1, exact, entry.n, &out);
+    FUZZ_HOLDS(core_machine_apply(machine.core, at.index + 1, 1, exact, entry.n, &out) == rv);
     free(exact);
-    return rv;
+    if (rv != 0) {
+        FUZZ_HOLDS(rv == -EPROTO || rv == -EUCLEAN);
+        FUZZ_HOLDS(core_machine_error(machine.core)[0] != '\0');
+        return false;
+    }
+    core_machine_position(machine.core, &at);
+    core_machine_position(twin.core, &twin_at);
+    FUZZ_HOLDS(memcmp(&at.chain, &twin_at.chain, sizeof at.chain) == 0);
+    check_results(&out);
+    check_accounts();
+    return true;
 }
 
-static void ask(struct twin *t, struct fuzz_source *s)
+static bool apply_one(const struct proto_command *c)
 {
-    static uint8_t answer[PROTO_ANSWER_MAX];
-    uint8_t bytes[PROTO_QUERY_MAX];
-    const char *why;
-    struct proto_query q = {0};
-    struct proto_answer a;
-    fill_query_head(s, &q.head);
-    struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
-    if (!proto_query_put(&w, &q))
-        return;
-    FUZZ_HOLDS(proto_query_seal(bytes, w.n, &why));
-    struct proto_writer out = proto_writer_over(answer, sizeof answer);
-    FUZZ_HOLDS(core_machine_query(t->m[0], bytes, w.n, 0, &out) == 0);
-    FUZZ_HOLDS(!out.full && proto_answer_get(answer, out.n, &a, &why));
-    const bool open = q.head.kind == PROTO_QUERY_prices || q.head.kind == PROTO_QUERY_totals;
-    FUZZ_HOLDS(open || !proto_hash_none(&q.head.cred) || a.n == 0);
+    uint8_t refusal[PROTO_RESULT_MAX];
+    struct proto_writer w = proto_writer_over(refusal, sizeof refusal);
+    const struct proto_str sealed = machine_seal(c);
+    const int64_t now_us = machine.ids.now_us;
+    check_admission(sealed);
+    FUZZ_HOLDS(core_machine_trial(machine.core, sealed.p, sealed.n, now_us, true, &w) == 0);
+    return apply(machine_entry(&machine, &sealed, 1));
+}
+
+static bool apply_many(yyjson_val *commands)
+{
+    struct proto_str sealed[COMMANDS_MAX] = {{0}};
+    struct proto_command c;
+    uint32_t n = 0;
+    JSON_EACH_ITEM (command, commands) {
+        if (n == COMMANDS_MAX || !message_read_command(&machine.ids, command, &c))
+            continue;
+        const struct proto_str one = machine_seal(&c);
+        sealed[n++] = (struct proto_str){(char *)fuzz_copy(one.p, one.n), one.n};
+    }
+    const struct proto_str entry = machine_entry(&machine, sealed, n);
+    for (uint32_t i = 0; i < n; i++)
+        free((char *)sealed[i].p);
+    return apply(entry);
+}
+
+static bool step(yyjson_val *line)
+{
+    struct proto_command c;
+    struct proto_query q;
+    if (yyjson_is_int(line)) {
+        machine.ids.now_us += (int64_t)(yyjson_get_uint(line) % PAUSE_MAX_S) * 1000000;
+        return apply(machine_entry(&machine, NULL, 0));
+    }
+    if (yyjson_is_arr(line))
+        return apply_many(line);
+    if (message_read_command(&machine.ids, line, &c))
+        return apply_one(&c);
+    if (message_read_query(&machine.ids, line, &q))
+        check_answer(&q);
+    return true;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
-    struct fuzz_source s = {data, n};
-    const struct core_config config = {.cache_records = 64};
-    struct twin t = {.clock_us = START_US};
-    fill_ms = START_US / 1000;
-    for (int i = 0; i < 2; i++)
-        FUZZ_HOLDS(core_machine_new(&t.m[i], &config, NULL) == 0);
-    furnish(&t);
-    for (unsigned i = 0; i < ENTRIES_MAX && s.n > 0; i++) {
-        if (step(&t, &s) != 0)
-            break; /* a final error: only the reason may be read now */
-        check(&t);
-        ask(&t, &s);
+    char *text = fuzz_string(data, n), *rest = text;
+    struct machine_checkpoint *checkpoint = checkpoint_of(strtoul(strsep(&rest, "\n"), NULL, 10));
+    machine_restore(&machine, checkpoint);
+    machine_restore(&twin, checkpoint);
+    bool runs = true;
+    for (unsigned i = 0; i < LINES_MAX && runs && rest != NULL; i++) {
+        if (rest[0] == '!') {
+            (void)apply((struct proto_str){rest + 1, (uint32_t)(text + n - rest - 1)});
+            break;
+        }
+        const char *line = strsep(&rest, "\n");
+        if (traces)
+            (void)fprintf(stderr, "%s\n", line);
+        yyjson_doc *doc = yyjson_read(line, strlen(line), 0);
+        runs = step(yyjson_doc_get_root(doc));
+        yyjson_doc_free(doc);
     }
-    for (int i = 0; i < 2; i++)
-        core_machine_free(t.m[i]);
+    core_machine_free(machine.core);
+    core_machine_free(twin.core);
+    free(text);
     return 0;
 }

@@ -1,11 +1,100 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Messages of gossip, which are also the content of the file `roster`. A message that decodes has
- * one encoding. Merging its roster comes to rest, and leaves a usable list of nodes.
+ * one encoding. Merging its roster comes to rest, and leaves a usable list of nodes. A node judges
+ * the claims in it and answers it, and a client takes it as an answer. Neither learns a revocation
+ * without a signature.
  */
 #include "tests/fuzz/fuzz.h"
 
+#include "ledger/server/server_state.h"
+#include "proto/base/log.h"
 #include "proto/client/cluster_conf.h"
 #include "proto/client/gossip.h"
+#include "proto/net/keyring.h"
+#include "proto/net/revoked.h"
+#include "tests/fuzz/wrap.h"
+
+static const struct roster ours = {.row = {{{1, 5, "127.0.0.1:1", "127.0.0.1:11"}, 1, true},
+                                           {{2, 5, "127.0.0.1:2", "127.0.0.1:12"}, 1, true},
+                                           {{3, 5, "127.0.0.1:3", "127.0.0.1:13"}, 1, true}},
+                                   .n = 3};
+
+/* Checks a message of our own, and frees it. */
+static void check_sent(struct net_frame *f)
+{
+    struct gossip_message m;
+    FUZZ_HOLDS(f && gossip_decode(f->bytes, f->len, &m) && m.revocations.n == 0);
+    net_frame_free(f);
+}
+
+WRAP(int, net_conn_send, struct net_conn *conn, struct net_frame *f)
+{
+    check_sent(f);
+    return 0;
+}
+
+WRAP(struct net_keys *, net_keyring_take, struct net_keyring *ring)
+{
+    static struct net_keys without_ca;
+    return &without_ca;
+}
+
+WRAP(void, net_keys_release, struct net_keys *keys)
+{
+}
+
+WRAP(bool, peers_has_process, const struct peers *p, uint64_t process)
+{
+    return process == 2;
+}
+
+/* Node 2 answers, and the others are silent. */
+WRAP(uint64_t, peers_answered_ms, struct peers *p, uint64_t id)
+{
+    return id == 2 ? INT64_MAX : 0;
+}
+
+static void check_claims(const struct gossip_message *m)
+{
+    static struct server server;
+    server.gossip.claims = (struct claims){0};
+    server.node.addresses.roster = ours;
+    server.node.view = (struct view){
+        .self = 1,
+        .leader = 2,
+        .membership = VIEW_VOTER,
+        .address = "127.0.0.1:1",
+        .peer = {{.id = 2, .address = "127.0.0.1:2"}, {.id = 3, .address = "127.0.0.1:3"}},
+        .n = 2};
+    if (!claims_believe_caller(&server, m) || m->process == 2)
+        return;
+    struct roster merged = ours; /* A stranger moves no node without a commit. */
+    (void)roster_merge(&merged, &m->roster);
+    for (const struct roster_row *row = ours.row; row < ours.row + ours.n; row++) {
+        const struct roster_claim *now = &roster_find(&merged, row->claim.id)->claim;
+        FUZZ_HOLDS(now->id == 0 || strcmp(now->peer, row->claim.peer) == 0);
+    }
+}
+
+static void check_exchange(const struct gossip_message *m, const struct net_frame *f)
+{
+    struct net_revoked *revoked;
+    struct gossip_link link;
+    struct net_conn *conn = (void *)&link; /* It is only compared. */
+    char error[256];
+    FUZZ_HOLDS(net_revoked_open(&revoked, NULL, error) == 0);
+    struct gossip *g = gossip_new(&m->cluster, revoked);
+    FUZZ_HOLDS(g != NULL);
+    gossip_merge(g, &ours);
+    gossip_link_open(&link, g, NULL, conn);
+    gossip_link_answered(&link, conn, f);
+    (void)gossip_link_is_outdated(&link);
+    gossip_claim(g, &ours.row[0].claim);
+    (void)gossip_link_is_outdated(&link);
+    check_sent(gossip_answer(g, NULL, m, link.rivals));
+    gossip_free(g);
+    net_revoked_close(revoked);
+}
 
 static void check_merge(const struct roster *from)
 {
@@ -26,7 +115,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
         return 0;
     struct net_frame *f = gossip_encode(&m);
     FUZZ_HOLDS(f && f->len <= n && memcmp(f->bytes, data, f->len) == 0);
+    base_log_open("fuzz", BASE_LOG_ERROR);
+    check_exchange(&m, f);
     net_frame_free(f);
+    check_claims(&m);
     check_merge(&m.roster);
     return 0;
 }

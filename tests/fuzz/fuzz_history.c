@@ -9,6 +9,7 @@
 #include "tests/fuzz/fuzz.h"
 
 #include <errno.h>
+#include <unistd.h>
 
 enum {
     OWN_INDEX = 7,
@@ -83,8 +84,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     struct history_facts facts;
     struct store_why why;
     struct peers peers = {.input = {data, n}};
-    const char *tmp = getenv("TMPDIR");
-    (void)files_path(tmp ? tmp : "/tmp", "hf-fuzz-XXXXXX", dir);
+    /* In memory, the many calls of fsync cost nothing. */
+    (void)files_path(access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp", "hf-fuzz-XXXXXX", dir);
     FUZZ_HOLDS(mkdtemp(dir) != NULL);
     struct history_config config = {.data = dir,
                                     .log = open_log(dir),

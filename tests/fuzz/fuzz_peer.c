@@ -7,6 +7,7 @@
 #include "ledger/raft/message.h"
 #include "ledger/raft/pump.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/fuzz/large_blocks.h"
 
 enum { WRITES_MAX = PUMP_APPENDS_MAX, STEPS_MAX = 64 };
 
@@ -91,7 +92,9 @@ static void start(struct host *h, struct pump_now now)
                                .on_seed_needed = on_seed_needed};
     struct log_entry conf;
     struct log_recovered r = {.term = 1, .incarnation = 1, .n_confs = 1};
+    large_blocks_learn = true;
     h->pump = pump_new(&config, &io);
+    large_blocks_learn = false;
     FUZZ_HOLDS(h->pump);
     (void)first_entry(&conf);
     r.confs = calloc(1, sizeof *r.confs);
@@ -104,13 +107,13 @@ static void start(struct host *h, struct pump_now now)
     log_recovered_close(&r);
 }
 
-/* An accepted message has only one encoding. */
+/* An accepted body has only one encoding. A head may have fields of newer programs (notice.h). */
 static void canonical(const uint8_t *p, size_t n)
 {
     static struct log_entry entries[MESSAGE_ENTRIES_MAX];
     struct message m;
     const char *why = NULL;
-    uint8_t head[MESSAGE_HEAD_MAX];
+    uint8_t head[MESSAGE_HEAD_MAX], again[MESSAGE_HEAD_MAX];
     if (message_decode(p, n, &m, entries, &why) != 0)
         return;
     const size_t head_n = message_put_head(head, &m.head, m.raft.type);
@@ -120,8 +123,10 @@ static void canonical(const uint8_t *p, size_t n)
     message_put_body(&w, &m.raft, entries,
                      m.raft.type == RAFT_APPEND_ENTRIES ? m.raft.append_entries.n_entries : 0,
                      m.conf);
-    FUZZ_HOLDS(!w.full && head_n + w.n == n);
-    FUZZ_HOLDS(memcmp(head, p, head_n) == 0 && memcmp(body, p + head_n, w.n) == 0);
+    FUZZ_HOLDS(!w.full && head_n + w.n <= n && memcmp(body, p + n - w.n, w.n) == 0);
+    FUZZ_HOLDS(message_peek(head, head_n, &m.head));
+    FUZZ_HOLDS(message_put_head(again, &m.head, m.raft.type) == head_n);
+    FUZZ_HOLDS(memcmp(again, head, head_n) == 0);
     free(body);
 }
 

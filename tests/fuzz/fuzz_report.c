@@ -3,7 +3,9 @@
  */
 #include "fuzz.h"
 
-#include "ledger/attention/reports.h"
+#include "ledger/attention/edge_lines.h"
+#include "ledger/attention/lone_settings.h"
+#include "ledger/attention/old_edges.h"
 #include "proto/health.h"
 #include "proto/message/attention.h"
 
@@ -33,6 +35,22 @@ static void check_health(const struct proto_edge_row *edge)
     }
 }
 
+/* Makes the leader's lines about the edges at this time. */
+static void look(struct reports *reports, struct attention_list *list, uint64_t now_ms)
+{
+    static struct core_machine *machine;
+    static const struct old_edges old_edges;
+    char reason[PROTO_REASON_MAX];
+    if (machine == NULL)
+        FUZZ_HOLDS(core_machine_new(&machine, &(struct core_config){0}, NULL) == 0);
+    reports_age(reports, now_ms);
+    edge_lines_add(list, reports, machine, true, true);
+    old_edges_add(list, &old_edges, reports, now_ms);
+    lone_settings_add(&(struct lone_settings){0}, list, reports, machine, now_ms);
+    if (old_edges_refuse(&old_edges, reports, now_ms, reason))
+        FUZZ_HOLDS(proto_utf8_clean(proto_str_of(reason)));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
     const struct proto_str input = {(const char *)data, (uint32_t)n};
@@ -49,6 +67,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
         while (proto_attention_row_get(&lines, &row))
             attention_add(&list, &row);
         check_health(edge);
+        look(&reports, &list, 0);
+        look(&reports, &list, PROTO_EDGE_SILENT_S * UINT64_C(1000));
+        reports_age(&reports, PROTO_EDGE_KEPT_S * UINT64_C(1000));
     }
     attention_sort(&list);
     check_lines(&list);
