@@ -145,7 +145,7 @@ void edge_meter_broken(struct edge_meter *meter, const char *json, size_t n)
         n = meter->outline->answer.n;
     }
     size_t at = edge_json_skip_blanks(json, n, 0);
-    if (at == n || json[at] != '{')
+    if (at == n || (json[at] != '{' && json[at] != '['))
         return;
     for (; at < n; at++) {
         if (json[at] != '"') {

@@ -33,6 +33,8 @@ static const struct {
     {&edge_dialect_gemini,
      "{'candidates':[{'content':{'parts':[{'text':T},{'inlineData':{'data':T}}]},"
      "'groundingMetadata':{'webSearchQueries':[T,T,'a']}}],'usageMetadata':{'totalTokenCount':7}}"},
+    {&edge_dialect_gemini, "[{'candidates':[{'content':{'parts':[{'text':T}]}}]},"
+                           "{'candidates':V,'usageMetadata':{'totalTokenCount':7}}]"},
     {&edge_dialect_images, "{'data':[1,2,{'b64_json':T},V],'usage':{'input_tokens':7}}"},
     {&edge_dialect_chat, "[{'content':T},V]"},
 };
@@ -147,8 +149,20 @@ static void an_outline_is_metered_as_its_answer(void **state)
     base_buf_close(&answer);
 }
 
+static void F103_the_meter_counts_the_text_of_a_list_that_breaks_off(void **state)
+{
+    static const char list[] = "[{\"candidates\":[{\"content\":{\"parts\":[{\"text\":\"four";
+    const struct edge_call call = {.dialect = &edge_dialect_gemini};
+    struct edge_meter meter = {0};
+    (void)state;
+    edge_outline_meter(call.dialect, &call, &meter, proto_str_of(list));
+    assert_int_equal(meter.text_bytes, strlen("four"));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(an_outline_is_metered_as_its_answer)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(an_outline_is_metered_as_its_answer),
+        cmocka_unit_test(F103_the_meter_counts_the_text_of_a_list_that_breaks_off)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
