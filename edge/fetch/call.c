@@ -282,6 +282,8 @@ void fetch_call_resume(struct fetch_call *call)
 
 const char *fetch_field(const struct fetch_call *call, const char *name)
 {
+    if (base_buf_len(&call->head) == 0)
+        return NULL;
     const char *p = call->head.base + call->head.off, *stop = call->head.base + call->head.end;
     while (p < stop) {
         const char *value = p + strlen(p) + 1;
