@@ -27,7 +27,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     int64_t typed = 0;
     if (prices_read_typed((struct proto_str){(char *)exact, (uint32_t)n}, PROTO_UNIT_input, &typed))
         FUZZ_HOLDS(typed >= 0);
-    const int rv = prices_open(&p, exact, n, "2026-01-01", error);
+    const char *at = n % 2 == 0 ? "2026-01-01" : "2026-01-01T10:00:00Z";
+    const int rv = prices_open(&p, exact, n, at, error);
     free(exact); /* the rows are their own */
     if (rv != 0) {
         FUZZ_HOLDS(error[0]);

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A provider's whole response on its way to the client, through the edge's own relay: the choice of
- * its form, metering, translation, signed ids and guardrails. Only the sockets and the memory budget
- * are replaced.
+ * its form, metering, translation, signed ids, guardrails and the verdict on the try. Only the
+ * sockets, the memory budget and the search for another target are replaced.
  *
- * The first four bytes choose the client's API, the provider's and whether `usage.cost` is wanted,
- * the options, and the size of the pieces in which the rest arrives. Whatever that is:
+ * The first four bytes choose the client's API; the provider's API and kind, and whether `usage.cost`
+ * is wanted; the options; and the size of the pieces in which the body arrives. The body may follow a
+ * line "HTTP STATUS", lines "name:value" and an empty line. Whatever they are:
  *
  *   the client gets one response, which never has the provider's key
  *   a success has the form that the request has asked for
@@ -17,12 +18,16 @@
 #include "edge/exchange/reply/form.h"
 #include "edge/exchange/retry.h"
 #include "edge/exchange/translate.h"
-#include "tests/fuzz/fuzz.h"
+#include "edge/target/breaker.h"
+#include "edge/target/outcomes.h"
+#include "proto/text/plain.h"
+#include "proto/text/str.h"
+#include "tests/fuzz/provider.h"
+#include "tests/fuzz/wrap.h"
 #include "tests/unit/guard_rig.h"
 
 #include <sys/param.h>
 
-#define KEY "sk-Zm1vLw7tPe52hYc9"
 #define SAID "ada@lovelace.org"
 #define TURNS "\"max_tokens\":9,\"messages\":[{\"role\":\"user\",\"content\":\"" SAID "\"}]"
 
@@ -47,7 +52,7 @@ static const struct api {
 } apis[] = {
     {&edge_dialect_chat, TURNS ",\"stream_options\":{\"include_usage\":true}"},
     {&edge_dialect_messages, TURNS ",\"diagnostics\":{\"previous_message_id\":null}"},
-    {&edge_dialect_responses, "\"input\":\"" SAID "\""},
+    {&edge_dialect_responses, "\"input\":\"" SAID "\",\"previous_response_id\":\"resp_0\""},
     {&edge_dialect_gemini, "\"contents\":[{\"parts\":[{\"text\":\"" SAID "\"}]}]"},
     {&edge_dialect_completions, "\"prompt\":\"" SAID "\""},
 };
@@ -61,17 +66,14 @@ static struct client {
     struct base_buf body;
 } client;
 
-#define WRAP(type, name, ...)                                                                      \
-    type __wrap_##name(__VA_ARGS__);                                                               \
-    type __wrap_##name(__VA_ARGS__)
-
 static void take_head(int status, const struct http_header *headers, size_t n)
 {
     FUZZ_HOLDS(client.status == 0);
     client.status = status;
     for (size_t i = 0; i < n; i++)
         if (strcmp(headers[i].name, "content-type") == 0)
-            client.is_stream = strcmp(headers[i].value, EXCHANGE_STREAM_TYPE) == 0;
+            client.is_stream = strncasecmp(headers[i].value, EXCHANGE_STREAM_TYPE,
+                                           strlen(EXCHANGE_STREAM_TYPE)) == 0;
 }
 
 static void take_bytes(const void *bytes, size_t n)
@@ -86,8 +88,6 @@ static void take_end(void)
     client.ended = true;
 }
 
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wunused-parameter"
 /* NOLINTBEGIN: The linker chooses these names, and the edge chooses their parameters. */
 WRAP(void, http_begin, struct http_request *req, int status, const struct http_header *headers,
      size_t n, int64_t length, const char *trailer)
@@ -149,8 +149,26 @@ WRAP(bool, exchange_has_other_target, const struct edge_exchange *x)
 {
     return (client.options & HAS_OTHER) != 0;
 }
+
+WRAP(bool, exchange_seek_larger_model, struct edge_exchange *x)
+{
+    return false;
+}
+
+WRAP(bool, exchange_seek_paused_target, struct edge_exchange *x)
+{
+    return false;
+}
+
+WRAP(void, exchange_skip_unsuited, struct edge_exchange *x)
+{
+}
+
+WRAP(bool, fetch_was_sent, const struct fetch_call *call)
+{
+    return true;
+}
 /* NOLINTEND */
-#pragma GCC diagnostic pop
 
 /* ---- the call ---- */
 
@@ -165,19 +183,31 @@ static struct edge_context *context(void)
     return &ctx;
 }
 
-static const struct edge_route *route(void)
+static const struct edge_route *route_of(unsigned kind)
 {
-    static struct edge_provider_metrics metrics;
-    static char url[] = "http://127.0.0.1:9/v1", cost_header[] = "x-cost";
-    static struct edge_provider provider = {.name = "p",
-                                            .server.base_url = url,
-                                            .signer = KEY,
-                                            .key_part = {KEY, sizeof KEY - 1},
-                                            .cost_header = cost_header,
+    static const char *const kinds[] = {"other", "bedrock", "openrouter", "azure"};
+    static struct edge_provider provider;
+    static struct edge_provider_metrics provider_metrics;
+    static struct edge_route_metrics metrics;
+    static struct edge_breaker breaker;
+    static struct edge_profiles profiles;
+    static struct edge_outcomes *outcomes;
+    static const struct edge_route route = {.provider = &provider,
+                                            .upstream_model = "arn:m",
+                                            .breaker = &breaker,
+                                            .profiles = &profiles,
                                             .metrics = &metrics};
-    static const struct edge_route one = {.provider = &provider};
-    provider.kind = edge_kind_named("other");
-    return &one;
+    if (outcomes == NULL) {
+        const size_t bytes = sizeof *outcomes + sizeof *outcomes->workers;
+        outcomes = aligned_alloc(EDGE_OUTCOMES_LINE, bytes);
+        FUZZ_HOLDS(outcomes != NULL);
+        edge_outcomes_init(memset(outcomes, 0, bytes), 1);
+    }
+    breaker = (struct edge_breaker){.lock = PTHREAD_MUTEX_INITIALIZER};
+    provider = provider_of(ROW_OF(kinds, kind));
+    provider.metrics = &provider_metrics;
+    provider.outcomes = outcomes;
+    return &route;
 }
 
 static void read_request(struct edge_exchange *x, const struct api *api)
@@ -208,12 +238,13 @@ static void guard_request(struct edge_exchange *x)
 static void begin_call(struct edge_exchange *x, unsigned api, unsigned upstream)
 {
     static const struct edge_profile profile;
+    static const struct edge_alias alias = {.models = {"first", "m"}, .n_models = 2};
     x->ctx = context();
     x->state = EX_FORWARD;
     x->money.state = EDGE_IS_running;
     x->hold.open = true;
     x->request.http = (struct http_request *)&client;
-    x->request.route = route();
+    x->request.alias = &alias;
     x->plan.tries = 1;
     x->money.bound.max_output = x->money.bound.most_output = 9;
     if ((client.options & LOWERED) != 0)
@@ -228,13 +259,34 @@ static void begin_call(struct edge_exchange *x, unsigned api, unsigned upstream)
         exchange_keep_stream(x);
 }
 
+static void add_header_part(struct fetch_call *fetch, struct proto_str part)
+{
+    part = take_until(&part, '\0');
+    FUZZ_HOLDS(base_buf_add(&fetch->head, part.p, part.n) == 0);
+    FUZZ_HOLDS(base_buf_add(&fetch->head, "", 1) == 0);
+}
+
+static void read_headers(struct fetch_call *fetch, struct proto_str *response)
+{
+    int64_t status;
+    if (!proto_str_starts_with(*response, "HTTP "))
+        return;
+    (void)take_until(response, ' ');
+    if (proto_plain_integer(take_until(response, '\n'), &status) && status >= 200 && status <= 999)
+        fetch->status = (int)status;
+    for (struct proto_str line; (line = take_until(response, '\n')).n > 0;) {
+        add_header_part(fetch, take_until(&line, ':'));
+        add_header_part(fetch, line);
+    }
+}
+
 static void relay(struct edge_exchange *x, struct proto_str response, uint32_t piece)
 {
     static const char type[] = "content-type\0" EXCHANGE_STREAM_TYPE;
     struct fetch_call fetch = {.end = FETCH_RUNNING, .status = 200};
     if ((client.options & ERROR_HEAD) != 0)
         fetch.status = 400;
-    FUZZ_HOLDS(base_buf_add(&fetch.head, "a\0b", sizeof "a\0b") == 0);
+    read_headers(&fetch, &response);
     if ((client.options & TYPED) != 0)
         FUZZ_HOLDS(base_buf_add(&fetch.head, type, sizeof type) == 0);
     x->reply.fetch = &fetch;
@@ -248,6 +300,7 @@ static void relay(struct edge_exchange *x, struct proto_str response, uint32_t p
     if (next == EX_RELAY)
         next = exchange_relayed(x);
     FUZZ_HOLDS(next == EX_SETTLE || next == EX_RELEASE);
+    exchange_try_ends(x, next == EX_SETTLE);
     if (x->finish != FINISH_ERROR)
         exchange_open_stream(x);
     x->reply.fetch = NULL;
@@ -256,16 +309,6 @@ static void relay(struct edge_exchange *x, struct proto_str response, uint32_t p
 }
 
 /* ---- the properties ---- */
-
-static void check_meter(const struct edge_meter *meter)
-{
-    struct proto_units units;
-    FUZZ_HOLDS(meter->text_bytes >= 0);
-    FUZZ_HOLDS(!meter->usage.has_cost || meter->usage.cost_nanos >= 0);
-    edge_usage_units(&meter->usage, &units);
-    for (unsigned i = 0; i < PROTO_UNIT_COUNT; i++)
-        FUZZ_HOLDS(units.n[i] >= 0);
-}
 
 static bool check_event(void *arg, const char *data, size_t n)
 {
@@ -306,7 +349,7 @@ static void check_response(void)
 {
     const struct proto_str body = edge_buf_str(&client.body);
     FUZZ_HOLDS(client.ended);
-    FUZZ_HOLDS(memmem(body.p, body.n, KEY, strlen(KEY)) == NULL);
+    FUZZ_HOLDS(!contains(body, PROVIDER_KEY));
     if (client.status != 200)
         return;
     FUZZ_HOLDS(client.is_stream == ((client.options & STREAMS) != 0));
@@ -322,11 +365,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     struct edge_exchange *x = calloc(1, sizeof *x);
     FUZZ_HOLDS(x != NULL);
     client = (struct client){.options = data[2]};
+    x->request.route = route_of(data[1] / (2U * TRANSLATED_APIS));
     begin_call(x, data[0] % (sizeof apis / sizeof *apis), data[1] % TRANSLATED_APIS);
     x->request.wants_cost = data[1] / TRANSLATED_APIS % 2 != 0;
     relay(x, response, 1U + (uint32_t)data[3] * data[3]);
     check_meter(&x->reply.meter);
     exchange_end_translation(x);
+    exchange_recall_failure(x); /* No further try gets a hold. */
     exchange_answer(x);
     check_response();
     exchange_guard_close(x);
@@ -334,6 +379,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     edge_call_close(&x->request.call);
     base_buf_close(&x->tail.events);
     base_buf_close(&client.body);
+    exchange_forget_outage(x);
+    free(x->plan.failure);
     free(x);
     return 0;
 }

@@ -1,19 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the edge changes for a provider's or a client's sake. Each input is taken as:
- *   an error     it asks for a bounded wait, and its restatement is events of JSON
- *   a request    with every repair, it stays a request for the same output
- *   an embedding as a request and as a response, it is refused or becomes JSON
+ * What the edge changes for a provider's or a client's sake. The input is a request and, after a NUL,
+ * the provider's error. An input without a NUL is both.
+ *   the error    asks for a bounded wait, and its restatement is events of JSON
+ *   the request  with every repair, stays a request for the same output
+ *   both         no amendment raises the output bound, and the betas fit into one header
+ *   an embedding as a request and as a response, is refused or becomes JSON
  */
 #include "edge/dialect/amend.h"
+#include "edge/dialect/gemini.h"
 #include "edge/dialect/odd_error.h"
 #include "edge/dialect/sse.h"
 #include "edge/target/breaker.h"
 #include "edge/target/cause.h"
+#include "edge/translate/betas.h"
 #include "edge/translate/embedding.h"
+#include "edge/translate/enforcement.h"
 #include "edge/translate/hints.h"
 #include "edge/translate/history.h"
 #include "edge/translate/litellm_fields.h"
-#include "tests/fuzz/fuzz.h"
+#include "edge/translate/seals.h"
+#include "edge/translate/translate.h"
+#include "tests/fuzz/provider.h"
+
+enum { OUTPUT = 4096, APIS = 3 };
+
+static const struct edge_dialect *const apis[APIS] = {&edge_dialect_chat, &edge_dialect_messages,
+                                                      &edge_dialect_responses};
+
+struct refusal {
+    char *body;
+    char words[EDGE_WORDS_BYTES];
+    struct edge_repairs repairs;
+};
 
 static bool check_json(void *arg, const char *text, size_t n)
 {
@@ -24,16 +42,22 @@ static bool check_json(void *arg, const char *text, size_t n)
     return true;
 }
 
-static void as_error(const struct edge_dialect *dialect, struct proto_str text)
+static void read_error(struct refusal *r, struct proto_str text)
+{
+    r->body = fuzz_string(text.p, text.n);
+    edge_error_words(text, r->words);
+    (void)edge_hints_named(r->words);
+    (void)edge_hints_depend_on_values(r->words);
+    (void)edge_enforcement_is_refused(r->words);
+    (void)edge_amend_is_about_bound(r->words);
+    FUZZ_HOLDS(edge_retry_delay_ms(text.p, text.n) <= EDGE_BREAKER_PAUSE_MAX_MS);
+}
+
+static void restate(const struct edge_dialect *dialect, struct proto_str text)
 {
     const struct edge_call call = {.dialect = dialect};
-    char words[EDGE_WORDS_BYTES];
     struct base_buf events = {0}, rest = {0};
     struct edge_sse sse;
-    edge_error_words(text, words);
-    (void)edge_history_refused(&call, words);
-    (void)edge_hints_named(words);
-    FUZZ_HOLDS(edge_retry_delay_ms(text.p, text.n) <= EDGE_BREAKER_PAUSE_MAX_MS);
     if (!edge_odd_error_restate(&call, text, "id", &events))
         return;
     edge_sse_init(&sse, check_json, NULL);
@@ -52,6 +76,7 @@ static void repair(struct edge_call *call, unsigned history)
     yyjson_mut_doc *copy = yyjson_doc_mut_copy(call->doc, NULL);
     call->amends.repairs.history = history;
     call->amends.repairs.hints = edge_hints_of(call);
+    edge_seals_apply(call, copy, &losses);
     if (edge_litellm_fields_found(call))
         edge_litellm_fields_remove(call, copy, &losses);
     edge_hints_apply(call, copy, &losses);
@@ -68,13 +93,86 @@ static void repair(struct edge_call *call, unsigned history)
     yyjson_mut_doc_free(copy);
 }
 
-static void as_request(const struct edge_dialect *dialect, struct proto_str text)
+static void on_seal(void *arg, const struct edge_seal *seal)
+{
+    struct refusal *r = arg;
+    FUZZ_HOLDS(seal->number < EDGE_SEALS_MAX);
+    if (edge_seal_is_named(seal, r->words) || !edge_seals_are_refused(r->words))
+        edge_seal_remove(&r->repairs, seal);
+}
+
+static void amend(struct edge_call call, const struct edge_route *route, const char *error)
+{
+    int64_t bound = OUTPUT;
+    struct edge_amends amends;
+    for (unsigned i = 0; i < EDGE_AMENDS_MAX; i++) {
+        if (edge_call_amend(&call, route, bound, 400, error, &amends) == NULL)
+            return;
+        FUZZ_HOLDS(amends.lower_bound >= 0 && amends.lower_bound <= bound);
+        FUZZ_HOLDS(!amends.no_bound || call.max_output == 0);
+        if (amends.lower_bound > 0)
+            bound = amends.lower_bound;
+        call.amends = amends;
+    }
+}
+
+static void learn_betas(struct edge_call call, const struct edge_route *route, const char *error)
+{
+    static const char header[] = "context-1m-2025-08-07, context-management-2025-06-27";
+    static const struct edge_losses none;
+    for (unsigned i = 0; i < EDGE_AMENDS_MAX; i++) {
+        struct edge_betas betas = {0};
+        const unsigned known = call.amends.refused.added;
+        edge_betas_choose(&betas, &call, route, header, &none);
+        FUZZ_HOLDS(strpbrk(betas.terms.betas, "\r\n") == NULL);
+        if (!edge_betas_learn(&betas, error, &call.amends.refused))
+            return;
+        FUZZ_HOLDS(call.amends.refused.added > known);
+    }
+}
+
+static void remove_enforcement(const struct edge_call *call, const struct edge_route *route,
+                               const struct edge_dialect *upstream)
+{
+    struct base_buf body = {0}, tools = {0};
+    struct edge_losses losses = {0};
+    struct edge_error error;
+    const struct edge_translation t = {call, upstream, route, OUTPUT, &tools, &losses, 0, NULL};
+    (void)edge_enforcement_subject(call);
+    if (edge_translate_request(&t, &body, &error)) {
+        FUZZ_HOLDS(edge_enforcement_remove(call, upstream, &body, &losses));
+        FUZZ_HOLDS(is_json(edge_buf_str(&body)));
+    }
+    base_buf_close(&body);
+    base_buf_close(&tools);
+}
+
+static void send_to(const struct edge_call *call, const struct edge_dialect *upstream,
+                    const char *error)
+{
+    struct edge_provider provider = provider_of("other");
+    const struct edge_route route = {.provider = &provider};
+    provider.dialects = edge_provider_dialect(upstream->name);
+    amend(*call, &route, error);
+    if (upstream == &edge_dialect_messages)
+        learn_betas(*call, &route, error);
+    if (upstream != call->dialect && edge_enforcement_exists(call))
+        remove_enforcement(call, &route, upstream);
+}
+
+static void as_request(const struct edge_dialect *dialect, struct proto_str text, struct refusal *r)
 {
     struct edge_call call = {.dialect = dialect};
     struct edge_error error;
+    const unsigned history = edge_history_refused(&call, r->words);
     if (edge_call_read(&call, text.p, text.n, &error)) {
+        for (size_t i = 0; dialect->translatable && i < APIS; i++)
+            send_to(&call, apis[i], r->body);
+        (void)edge_hints_values(&call);
         repair(&call, ~0U);
-        repair(&call, EDGE_HISTORY_PLAIN_CALL_IDS | EDGE_HISTORY_NO_ODD_ITEM_IDS);
+        edge_seals_find(&call, on_seal, r);
+        call.amends.repairs = r->repairs;
+        repair(&call, history | EDGE_HISTORY_PLAIN_CALL_IDS | EDGE_HISTORY_NO_ODD_ITEM_IDS);
     }
     edge_call_close(&call);
 }
@@ -101,17 +199,23 @@ static void as_embedding(struct proto_str text)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
-    const struct edge_dialect *const dialects[] = {&edge_dialect_chat, &edge_dialect_messages,
-                                                   &edge_dialect_responses};
-    if (n == 0)
+    struct proto_str error = rest_of(data, n, 0);
+    struct proto_str request = take_until(&error, '\0');
+    if (request.n == 0)
         return 0;
-    char *exact = (char *)fuzz_copy(data, n);
-    const struct proto_str text = {exact, (uint32_t)n};
-    for (size_t i = 0; i < sizeof dialects / sizeof dialects[0]; i++) {
-        as_error(dialects[i], text);
-        as_request(dialects[i], text);
+    char *exact = (char *)fuzz_copy(request.p, request.n);
+    request.p = exact;
+    if (error.n == 0)
+        error = request;
+    struct refusal refusal = {0};
+    read_error(&refusal, error);
+    for (size_t i = 0; i < APIS; i++) {
+        restate(apis[i], error);
+        as_request(apis[i], request, &refusal);
     }
-    as_embedding(text);
+    as_request(edge_gemini_dialects[0], request, &refusal);
+    as_embedding(request);
+    free(refusal.body);
     free(exact);
     return 0;
 }

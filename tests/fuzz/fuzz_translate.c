@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The translations between chat completions, messages and responses, in all six directions. Each
- * input is taken as a request, as an answer and as a stream.
+ * The translations between chat completions, messages and responses, in all six directions. The
+ * first byte chooses the target's settings. The rest is taken as a request and as an answer if it
+ * begins with a bracket, and otherwise as a stream.
  *
  *   a request   is refused, or becomes one that asks for no more than was held
  *   an answer   becomes JSON, or stays as it is
@@ -9,21 +10,43 @@
  */
 #include "edge/dialect/body.h"
 #include "edge/translate/answers.h"
+#include "edge/translate/marks.h"
+#include "edge/translate/new_turns.h"
 #include "edge/translate/reshape.h"
 #include "edge/translate/to_chat.h"
 #include "edge/translate/translate.h"
-#include "tests/fuzz/fuzz.h"
+#include "tests/fuzz/provider.h"
 
-enum { OUTPUT = 100 };
+enum { OUTPUT = 100, APIS = 3 };
 
-static bool is_json(const char *text, size_t n)
+static const struct edge_dialect *const apis[APIS] = {&edge_dialect_chat, &edge_dialect_messages,
+                                                      &edge_dialect_responses};
+
+/* The two lowest bits choose the provider's kind. */
+enum option {
+    FOR_CLAUDE = 1 << 2,
+    STRICT = 1 << 3,      /* translate_strict */
+    CACHE_MARKS = 1 << 4, /* cache_marks = add */
+    AMENDED = 1 << 5,     /* The provider has refused all hints. */
+    GUARDED = 1 << 6,
+    HAS_FORMAT = 1 << 7, /* The answer was asked for in an output format. */
+};
+
+static unsigned options;
+static struct edge_provider provider;
+static struct edge_route route;
+
+static void choose_target(uint8_t selector)
 {
-    const char *why;
-    size_t at;
-    yyjson_doc *doc = edge_json_read(text, n, &why, &at);
-    const bool valid = doc != NULL;
-    yyjson_doc_free(doc);
-    return valid;
+    static const char *const kinds[] = {"openai", "openrouter", "vertex", "deepseek"};
+    options = selector;
+    provider = provider_of(ROW_OF(kinds, selector));
+    provider.caps_hosts = false;
+    provider.translate_strict = (options & STRICT) != 0;
+    provider.cache_marks = provider.adds_cache_marks = (options & CACHE_MARKS) != 0;
+    route = (struct edge_route){.provider = &provider};
+    if ((options & FOR_CLAUDE) != 0)
+        memcpy(route.upstream_model, "claude", sizeof "claude");
 }
 
 static bool has_bytes(struct base_buf *b, const char *p, size_t n)
@@ -39,67 +62,80 @@ static bool has_losses(const struct edge_losses *losses)
     return edge_losses_any(losses) || losses->recast;
 }
 
-static void request(const char *p, size_t n)
-{
-    static struct edge_provider provider = {.adds_cache_marks = true};
-    static const struct edge_route route = {.provider = &provider};
-    provider.kind = edge_kind_named("anthropic");
-    struct edge_losses losses = {0};
-    struct edge_call chat = {.dialect = &edge_dialect_chat},
-                     sent = {.dialect = &edge_dialect_messages};
-    struct edge_error error = {0};
-    struct base_buf out;
-    const struct edge_translation t = {&chat, sent.dialect, &route, OUTPUT, NULL, &losses, 0, NULL};
-    base_buf_init(&out, 0);
-    if (!edge_call_read(&chat, p, n, &error) || !edge_translate_request(&t, &out, &error)) {
-        FUZZ_HOLDS(error.status == 400);
-    } else if (!edge_call_read(&sent, base_buf_at(&out), base_buf_len(&out), &error)) {
-        FUZZ_HOLDS(sent.doc != NULL && strcmp(error.code, "duplicate_key") != 0 &&
-                   strcmp(error.code, "not_served") != 0);
-    } else {
-        const bool lossy = has_losses(&losses);
-        FUZZ_HOLDS(strcmp(sent.model, chat.model) == 0 && strcmp(sent.option, chat.option) == 0);
-        FUZZ_HOLDS(sent.max_output == OUTPUT && sent.stream == chat.stream);
-        FUZZ_HOLDS(lossy || chat.choices == 1);
-        FUZZ_HOLDS(sent.parts.hosted == 0 && sent.parts.unbounded == NULL);
-        FUZZ_HOLDS(lossy || chat.parts.windows > 0 ||
-                   (sent.parts.windows == 0 && sent.parts.images <= chat.parts.images));
-        FUZZ_HOLDS(lossy || (int64_t)base_buf_len(&out) + chat.parts.tokens > 0);
-    }
-    edge_call_close(&chat);
-    edge_call_close(&sent);
-    base_buf_close(&out);
-}
-
-/* ---- to chat completions ---- */
-
-static const struct edge_route *chat_route(void)
-{
-    static struct edge_provider provider;
-    static const struct edge_route route = {.provider = &provider};
-    provider.kind = edge_kind_named("other");
-    provider.cache_marks = true;
-    return &route;
-}
+/* ---- requests ---- */
 
 /* The hold counts the bytes that are sent, less the data that the client's request has. */
-static void check_chat(const struct edge_call *asked, struct base_buf *out, bool lossy)
+static void check_chat(const struct edge_call *asked, const struct edge_call *sent, bool lossy)
 {
-    struct edge_call sent = {.dialect = &edge_dialect_chat};
+    const int64_t turns = (int64_t)yyjson_arr_size(yyjson_obj_get(sent->root, "messages"));
+    FUZZ_HOLDS(sent->option[0] == '\0' && (lossy || asked->parts.hosted == 0));
+    FUZZ_HOLDS(lossy || asked->parts.windows > 0 ||
+               (sent->parts.windows == 0 && sent->parts.images == asked->parts.images &&
+                sent->parts.tokens <= asked->parts.tokens + EDGE_TOOLS_OVERHEAD_TOKENS +
+                                          turns * EDGE_MESSAGE_OVERHEAD_TOKENS));
+}
+
+static void check_messages_of_chat(const struct edge_call *chat, const struct edge_call *sent)
+{
+    FUZZ_HOLDS(chat->choices == 1 && (int64_t)sent->body_len + chat->parts.tokens > 0);
+    FUZZ_HOLDS(chat->parts.windows > 0 ||
+               (sent->parts.windows == 0 && sent->parts.images <= chat->parts.images));
+}
+
+static void check_sent(const struct edge_call *asked, const struct edge_call *sent, bool lossy)
+{
+    FUZZ_HOLDS(strcmp(sent->model, edge_route_model(&route, asked->model)) == 0);
+    FUZZ_HOLDS(sent->max_output == OUTPUT && sent->stream == asked->stream && sent->choices == 1);
+    FUZZ_HOLDS(sent->parts.unbounded == NULL);
+    if (sent->dialect == &edge_dialect_chat) {
+        check_chat(asked, sent, lossy);
+        return;
+    }
+    FUZZ_HOLDS(strcmp(sent->option, asked->option) == 0 && sent->parts.hosted == 0);
+    /* What is sent names nothing that the provider keeps, and lets it keep nothing. */
+    FUZZ_HOLDS(!sent->stores && sent->previous[0] == '\0' && sent->kept_item[0] == '\0');
+    if (!lossy && asked->dialect == &edge_dialect_chat && sent->dialect == &edge_dialect_messages)
+        check_messages_of_chat(asked, sent);
+}
+
+static void check_translation(const struct edge_translation *t, struct proto_str body)
+{
+    struct edge_call sent = {.dialect = t->upstream};
     struct edge_error error = {0};
-    if (!edge_call_read(&sent, base_buf_at(out), base_buf_len(out), &error)) {
+    const bool to_chat = t->upstream == &edge_dialect_chat;
+    const bool chat_to_messages =
+        t->call->dialect == &edge_dialect_chat && t->upstream == &edge_dialect_messages;
+    if (edge_call_read(&sent, body.p, body.n, &error)) {
+        check_sent(t->call, &sent, has_losses(t->losses));
+    } else if (to_chat || chat_to_messages) { /* The edge may send these without reading them. */
         FUZZ_HOLDS(sent.doc != NULL && strcmp(error.code, "not_served") != 0);
+        FUZZ_HOLDS(to_chat || strcmp(error.code, "duplicate_key") != 0);
     } else {
-        const int64_t turns = (int64_t)yyjson_arr_size(yyjson_obj_get(sent.root, "messages"));
-        FUZZ_HOLDS(strcmp(sent.model, asked->model) == 0 && sent.option[0] == '\0');
-        FUZZ_HOLDS(sent.max_output == OUTPUT && sent.stream == asked->stream && sent.choices == 1);
-        FUZZ_HOLDS(sent.parts.unbounded == NULL && (lossy || asked->parts.hosted == 0));
-        FUZZ_HOLDS(lossy || asked->parts.windows > 0 ||
-                   (sent.parts.windows == 0 && sent.parts.images == asked->parts.images &&
-                    sent.parts.tokens <= asked->parts.tokens + EDGE_TOOLS_OVERHEAD_TOKENS +
-                                             turns * EDGE_MESSAGE_OVERHEAD_TOKENS));
+        FUZZ_HOLDS(is_json(body));
     }
     edge_call_close(&sent);
+}
+
+static void translate(const struct edge_call *asked, const struct edge_dialect *upstream,
+                      struct base_buf *tools)
+{
+    static struct edge_marks_memory memory;
+    static uint64_t calls; /* Each call has its own seed, so no input depends on an earlier one. */
+    struct edge_marks marks = {.memory = &memory, .seed = ++calls};
+    struct edge_error error = {0};
+    struct edge_losses losses = {0};
+    struct base_buf out = {0};
+    int64_t tokens;
+    const struct edge_translation t = {asked, upstream, &route, OUTPUT, tools, &losses, 1, &marks};
+    provider.dialects = edge_provider_dialect(upstream->name);
+    if (edge_translate_request(&t, &out, &error)) {
+        check_translation(&t, edge_buf_str(&out));
+        edge_marks_learn(&marks);
+        FUZZ_HOLDS(!edge_new_turns_bound(asked, &route, 1, &tokens) || tokens > 0);
+    } else {
+        FUZZ_HOLDS(error.status == 400);
+    }
+    base_buf_close(&out);
 }
 
 /* Without a translation, reasoning from a chat is removed. */
@@ -107,28 +143,43 @@ static void check_edited(const struct edge_call *asked)
 {
     struct edge_error error = {0};
     struct base_buf out = {0};
-    FUZZ_HOLDS(edge_call_edit(asked, chat_route(), OUTPUT, &out, &error));
-    FUZZ_HOLDS(base_buf_len(&out) == 0 || is_json(base_buf_at(&out), base_buf_len(&out)));
+    provider.dialects = 0;
+    FUZZ_HOLDS(edge_call_edit(asked, &route, OUTPUT, &out, &error));
+    FUZZ_HOLDS(base_buf_len(&out) == 0 || is_json(edge_buf_str(&out)));
     base_buf_close(&out);
 }
 
-static void request_to_chat(const struct edge_dialect *dialect, const char *p, size_t n,
-                            struct base_buf *tools)
+static void reshape(struct edge_call *call)
 {
-    struct edge_call asked = {.dialect = dialect};
     struct edge_error error = {0};
     struct base_buf out = {0};
     struct edge_losses losses = {0};
-    const struct edge_translation t = {&asked, &edge_dialect_chat, chat_route(), OUTPUT, tools, &losses, 0, NULL};
-    const bool valid = edge_call_read(&asked, p, n, &error);
-    if (valid)
-        check_edited(&asked);
-    if (valid && edge_translate_request(&t, &out, &error))
-        check_chat(&asked, &out, has_losses(&losses));
+    if (edge_reshape(call, &out, &losses, &error))
+        FUZZ_HOLDS(is_json(edge_buf_str(&out)));
     else
         FUZZ_HOLDS(error.status == 400);
-    edge_call_close(&asked);
     base_buf_close(&out);
+}
+
+static void request(const struct edge_dialect *dialect, struct proto_str text)
+{
+    struct edge_call asked = {.dialect = dialect};
+    struct edge_error error = {0};
+    struct base_buf tools = {0};
+    const bool valid = edge_call_read(&asked, text.p, text.n, &error);
+    FUZZ_HOLDS(valid || error.status == 400);
+    asked.guarded = (options & GUARDED) != 0;
+    if ((options & AMENDED) != 0)
+        asked.amends = (struct edge_amends){.no_hints = ~0U, .blank_reasoning = true};
+    for (size_t i = 0; valid && i < APIS; i++)
+        if (apis[i] != dialect)
+            translate(&asked, apis[i], &tools);
+    if (valid && dialect != &edge_dialect_chat)
+        check_edited(&asked);
+    if (dialect == &edge_dialect_chat && edge_needs_reshaping(&asked, valid))
+        reshape(&asked);
+    edge_call_close(&asked);
+    base_buf_close(&tools);
 }
 
 /* ---- answers and streams ---- */
@@ -140,9 +191,8 @@ static void answer(struct edge_answer_source source, int status, const char *p, 
     source.meter = &meter;
     FUZZ_HOLDS(base_buf_add(&b, p, n) == 0);
     source.upstream->answer(source.call, &meter, p, n);
-    FUZZ_HOLDS(edge_translate_answer(&source, status, &b)
-                   ? is_json(base_buf_at(&b), base_buf_len(&b))
-                   : has_bytes(&b, p, n));
+    FUZZ_HOLDS(edge_translate_answer(&source, status, &b) ? is_json(edge_buf_str(&b))
+                                                          : has_bytes(&b, p, n));
     base_buf_close(&b);
 }
 
@@ -162,7 +212,7 @@ static bool check_chunk(void *arg, const char *data, size_t n)
     struct client *c = arg;
     FUZZ_HOLDS(!c->ended);
     c->ended = edge_is_done_mark(data, n);
-    FUZZ_HOLDS(c->ended || is_json(data, n));
+    FUZZ_HOLDS(c->ended || is_json((struct proto_str){data, (uint32_t)n}));
     return false;
 }
 
@@ -227,90 +277,54 @@ static void compare_cuts(const struct edge_answer_source *source, const char *p,
     base_buf_close(&cut);
 }
 
-/* The input is taken as an answer and as a stream of each other API. */
-static void answers_for(const struct edge_dialect *dialect, const char *p, size_t n)
+/* The answers for a client of responses may call these tools. */
+static struct base_buf *tools_of(const struct edge_dialect *dialect)
 {
     static const char asked[] =
         "{\"model\":\"m\",\"input\":\"a\",\"tools\":[{\"type\":\"custom\",\"name\":\"c\"},"
         "{\"type\":\"tool_search\",\"execution\":\"client\"},{\"type\":\"namespace\","
         "\"name\":\"n\",\"tools\":[{\"type\":\"function\",\"name\":\"f\"}]}]}";
-    static const struct edge_dialect *const apis[] = {&edge_dialect_chat, &edge_dialect_messages,
-                                                      &edge_dialect_responses};
+    static struct base_buf none, tools;
+    if (dialect != &edge_dialect_responses)
+        return &none;
+    if (base_buf_len(&tools) == 0) {
+        struct edge_call call = {.dialect = dialect};
+        struct edge_error error;
+        FUZZ_HOLDS(edge_call_read(&call, asked, sizeof asked - 1, &error));
+        translate(&call, &edge_dialect_chat, &tools);
+        edge_call_close(&call);
+    }
+    return &tools;
+}
+
+/* The text is taken as a request of this API, and as an answer or a stream of each other API. */
+static void serve(const struct edge_dialect *dialect, struct proto_str text)
+{
+    const bool is_stream = text.p[0] != '{' && text.p[0] != '[';
     const struct edge_call call = {.dialect = dialect, .wants_usage = true};
-    struct base_buf tools = {0};
-    if (dialect != &edge_dialect_chat)
-        request_to_chat(dialect, p, n, &tools);
-    if (dialect == &edge_dialect_responses) /* the answers may call these tools */
-        request_to_chat(dialect, asked, sizeof asked - 1, &tools);
-    for (size_t i = 0; i < sizeof apis / sizeof apis[0]; i++) {
-        const struct edge_answer_source source = {
-            .call = &call, .upstream = apis[i], .tools = &tools, .has_format = n % 2 == 0};
+    if (!is_stream)
+        request(dialect, text);
+    for (size_t i = 0; i < APIS; i++) {
+        const struct edge_answer_source source = {.call = &call,
+                                                  .upstream = apis[i],
+                                                  .tools = tools_of(dialect),
+                                                  .has_format = (options & HAS_FORMAT) != 0};
         if (apis[i] == dialect)
             continue;
-        answer(source, 200, p, n);
-        answer(source, 400, p, n);
-        compare_cuts(&source, p, n);
+        answer(source, 400, text.p, text.n);
+        if (is_stream)
+            compare_cuts(&source, text.p, text.n);
+        else
+            answer(source, 200, text.p, text.n);
     }
-    base_buf_close(&tools);
-}
-
-/* ---- requests that are read again before they are held ---- */
-
-/* What is sent names nothing that the provider keeps, and lets it keep nothing. */
-static void request_onward(const struct edge_dialect *dialect, const struct edge_dialect *upstream,
-                           const char *p, size_t n)
-{
-    struct edge_call asked = {.dialect = dialect}, sent = {.dialect = upstream};
-    struct edge_error error = {0};
-    struct base_buf out = {0}, tools = {0};
-    struct edge_losses losses = {0};
-    const struct edge_provider provider = {.kind = edge_kind_named("openai")};
-    const struct edge_route route = {.provider = &provider};
-    const struct edge_translation t = {&asked, upstream, &route, OUTPUT, &tools, &losses, 1, NULL};
-    if (!edge_call_read(&asked, p, n, &error) || !edge_translate_request(&t, &out, &error)) {
-        FUZZ_HOLDS(error.status == 400);
-    } else if (edge_call_read(&sent, base_buf_at(&out), base_buf_len(&out), &error)) {
-        (void)has_losses(&losses);
-        FUZZ_HOLDS(strcmp(sent.model, asked.model) == 0 && strcmp(sent.option, asked.option) == 0);
-        FUZZ_HOLDS(sent.max_output == OUTPUT && sent.stream == asked.stream && sent.choices == 1);
-        FUZZ_HOLDS(sent.parts.hosted == 0 && sent.parts.unbounded == NULL);
-        FUZZ_HOLDS(!sent.stores && sent.previous[0] == '\0' && sent.kept_item[0] == '\0');
-    } else {
-        FUZZ_HOLDS(is_json(base_buf_at(&out), base_buf_len(&out)));
-    }
-    edge_call_close(&asked);
-    edge_call_close(&sent);
-    base_buf_close(&out);
-    base_buf_close(&tools);
-}
-
-static void reshape(const char *p, size_t n)
-{
-    struct edge_call call = {.dialect = &edge_dialect_chat};
-    struct edge_error error = {0};
-    struct base_buf out = {0};
-    struct edge_losses losses = {0};
-    if (edge_needs_reshaping(&call, edge_call_read(&call, p, n, &error)))
-        FUZZ_HOLDS(edge_reshape(&call, &out, &losses, &error)
-                       ? is_json(base_buf_at(&out), base_buf_len(&out))
-                       : error.status == 400);
-    edge_call_close(&call);
-    base_buf_close(&out);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
-    if (n == 0)
+    if (n < 2)
         return 0;
-    char *exact = (char *)fuzz_copy(data, n);
-    request(exact, n);
-    request_onward(&edge_dialect_chat, &edge_dialect_responses, exact, n);
-    request_onward(&edge_dialect_messages, &edge_dialect_responses, exact, n);
-    request_onward(&edge_dialect_responses, &edge_dialect_messages, exact, n);
-    reshape(exact, n);
-    answers_for(&edge_dialect_chat, exact, n);
-    answers_for(&edge_dialect_messages, exact, n);
-    answers_for(&edge_dialect_responses, exact, n);
-    free(exact);
+    choose_target(data[0]);
+    for (size_t i = 0; i < APIS; i++)
+        serve(apis[i], rest_of(data, n, 1));
     return 0;
 }
