@@ -573,7 +573,9 @@ static size_t on_input(struct http_transport *t, const char *p, size_t n)
 static void read_unread(struct http_connection *c, enum http_parsed parsed)
 {
     struct base_buf *unread = &c->transport.unread;
-    base_buf_take(unread, read_request(c, base_buf_at(unread), base_buf_len(unread), parsed));
+    /* After a held head, the parser runs even without bytes. It must not get a null pointer. */
+    const char *bytes = base_buf_len(unread) > 0 ? base_buf_at(unread) : "";
+    base_buf_take(unread, read_request(c, bytes, base_buf_len(unread), parsed));
     if (!base_buf_len(unread))
         base_buf_close(unread);
 }
