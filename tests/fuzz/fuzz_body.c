@@ -1,14 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Bodies of the APIs. The first byte chooses between two things. A client's request is refused with
  * a cause, or read, bounded and edited; the edited body then reads as the same call with its output
- * bounded. A provider's answer or event may say anything; the units are never negative.
+ * bounded. On each route of routes.h, the provider and its token counter get JSON.
+ * A provider's answer or event may say anything; the units are never negative.
  */
+#include "edge/cost/density.h"
+#include "edge/dialect/cloud.h"
+#include "edge/dialect/counter.h"
+#include "edge/dialect/hosts.h"
 #include "edge/dialect/ids.h"
 #include "edge/dialect/lift.h"
 #include "edge/dialect/prefix.h"
+#include "edge/dialect/thinking.h"
+#include "edge/shared/document.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/fuzz/routes.h"
 
-enum { OUTPUT = 4096 };
+enum { OUTPUT = 4096, WINDOW = 200000 };
+
+static const struct edge_config config = {.default_max_output = OUTPUT};
+static const struct proto_point points[] = {{.unit = PROTO_UNIT_input, .price = 2000000000000},
+                                            {.unit = PROTO_UNIT_output, .price = 1}};
 
 static void forwarded(const struct edge_call *call, const struct edge_route *route,
                       int64_t max_output, struct base_buf *out)
@@ -16,11 +28,19 @@ static void forwarded(const struct edge_call *call, const struct edge_route *rou
     struct edge_call again = {.dialect = call->dialect};
     struct edge_error error = {0};
     char *exact = (char *)fuzz_copy(base_buf_at(out), base_buf_len(out));
-    FUZZ_HOLDS(edge_call_read(&again, exact, base_buf_len(out), &error));
-    FUZZ_HOLDS(
-        strcmp(again.model, route->upstream_model[0] ? route->upstream_model : call->model) == 0);
-    FUZZ_HOLDS(again.choices == call->choices && again.stream == call->stream);
-    FUZZ_HOLDS(!call->bounds_output || again.max_output == max_output);
+    const struct edge_parsed like = {call->body, call->doc};
+    if (edge_call_read_like(&again, exact, base_buf_len(out), &like, &error)) {
+        FUZZ_HOLDS(strcmp(again.model, edge_route_model(route, call->model)) == 0);
+        FUZZ_HOLDS(again.choices == call->choices && again.stream == call->stream);
+        /* Of a client's two bounds, the larger one is held, and the provider may get the other. */
+        const bool has_two = yyjson_obj_get(call->root, "max_tokens") != NULL &&
+                             yyjson_obj_get(call->root, "max_completion_tokens") != NULL;
+        const int64_t least = has_two ? 1 : max_output;
+        FUZZ_HOLDS(!call->bounds_output ||
+                   (again.max_output >= least && again.max_output <= max_output));
+    } else { /* The edit removes the signature of a stored item's id, and may add a field. */
+        FUZZ_HOLDS(call->kept_item[0] != '\0' || strstr(error.message, "too many members") != NULL);
+    }
     edge_call_close(&again);
     free(exact);
 }
@@ -36,6 +56,74 @@ static void prefixes(const struct edge_call *call)
         FUZZ_HOLDS(p.size >= size && p.shown >= 0 && p.shown <= p.unsteady);
         size = p.size;
     }
+    (void)edge_prefix_steering(&p, call, (const char *[]){"x-title: a", NULL}, size % 2 == 0);
+    FUZZ_HOLDS(edge_prefix_rest(call, 0) >= edge_prefix_rest(call, 1));
+}
+
+static void check_json(struct proto_str text)
+{
+    yyjson_doc *doc = yyjson_read(text.p, text.n, YYJSON_READ_NUMBER_AS_RAW);
+    FUZZ_HOLDS(doc != NULL);
+    yyjson_doc_free(doc);
+}
+
+static void count(const struct edge_call *call, const struct edge_route *route,
+                  struct proto_str body)
+{
+    const struct edge_token_counter *counter = edge_counter_of(call, route);
+    struct edge_unseen unseen = {0};
+    struct base_buf out = {0};
+    if (counter != NULL && edge_counter_write(counter, call, "m", body, &out, &unseen)) {
+        check_json(edge_buf_str(&out));
+        FUZZ_HOLDS(edge_unseen_tokens(&unseen, 1, base_buf_len(&out)) >= 0);
+    }
+    base_buf_close(&out);
+}
+
+static void on_route(struct edge_call *call, const struct edge_route *route)
+{
+    static const struct edge_cloud_terms terms = {.betas = "a,b"};
+    const int64_t max_output = edge_call_max_output(call, route, &config, 0, WINDOW);
+    struct edge_error error;
+    struct base_buf out = {0};
+    edge_hosts_set_prices(call, points, 2, true);
+    edge_call_fit(call, route, "m", WINDOW, max_output);
+    FUZZ_HOLDS(edge_hosts_fees(call, route) >= edge_hosts_chosen_fees(call, route));
+    if (edge_call_edit(call, route, max_output, &out, &error) &&
+        edge_cloud_edit(call, route, &terms, &out, &error)) {
+        struct proto_str body = {call->body, (uint32_t)call->body_len};
+        if (base_buf_len(&out) > 0)
+            body = edge_buf_str(&out);
+        check_json(body);
+        count(call, route, body);
+    }
+    base_buf_clear(&out);
+    if (edge_call_takes_parameters(call, route)) {
+        FUZZ_HOLDS(edge_call_add_parameters(call, route, "", &out, &error));
+        check_json(edge_buf_str(&out));
+    }
+    base_buf_close(&out);
+}
+
+static void on_each_route(struct edge_call *call)
+{
+    static struct edge_merged *merged;
+    const struct edge_document document = {.text = fuzz_routes};
+    char error[BASE_CONF_ERROR];
+    if (merged == NULL)
+        FUZZ_HOLDS(edge_document_merge(&document, NULL, &merged, error) == 0);
+    for (unsigned i = 0; i < merged->all.n_routes; i++) {
+        const struct edge_route *route = &merged->all.routes[i];
+        if (edge_provider_speaks(route->provider, call->dialect->upstream_path))
+            on_route(call, route);
+    }
+}
+
+static void estimate(const char *text, size_t n)
+{
+    struct edge_mix mix;
+    edge_mix_of(&mix, text, n, 1);
+    FUZZ_HOLDS(edge_mix_tokens(&mix, (int64_t)n) >= 0);
 }
 
 /* With its long strings lifted, a text reads as yyjson alone reads it. */
@@ -53,9 +141,6 @@ static void lifted(char *text, size_t n)
 
 static void request(const struct edge_dialect *dialect, const uint8_t *p, size_t n, bool renamed)
 {
-    static const struct proto_point points[] = {{.unit = PROTO_UNIT_input, .price = 2000000000000},
-                                                {.unit = PROTO_UNIT_output, .price = 1}};
-    const struct edge_config config = {.default_max_output = OUTPUT};
     const struct edge_provider provider = {.kind =
                                                edge_kind_named(renamed ? "deepseek" : "openai")};
     struct edge_route route = {.provider = &provider};
@@ -76,13 +161,18 @@ static void request(const struct edge_dialect *dialect, const uint8_t *p, size_t
         else if (base_buf_len(&out) > 0)
             forwarded(&call, &route, max_output, &out);
         prefixes(&call);
-        if (dialect->media != NULL)
-            FUZZ_HOLDS(edge_media_fit(&call, &route, points, 2) && call.extra_output >= 0);
+        if (dialect->media != NULL) { /* `points` has no price for a search. */
+            FUZZ_HOLDS(edge_media_fit(&call, &route, points, 2) || dialect == &edge_dialect_search);
+            FUZZ_HOLDS(call.extra_output >= 0);
+        }
         edge_call_fit(&call, &route, "m", renamed ? 1000 : 0, 10);
         FUZZ_HOLDS((int64_t)n + call.input_tokens >= 0);
         if (edge_call_bound(&call, (int64_t)n + call.input_tokens, max_output, points, 2, &nanos) ==
             0)
             FUZZ_HOLDS(nanos >= 0);
+        FUZZ_HOLDS(edge_thinking_budget(&call) >= 0);
+        estimate(call.body, n);
+        on_each_route(&call);
     }
     edge_call_close(&call);
     base_buf_close(&out);
@@ -116,9 +206,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
     if (n == 0)
         return 0;
-    /* The first three, or, with 0x10, the eight of newer APIs. */
+    /* The first three, or, with 0x10, the fifteen of newer APIs. */
     const struct edge_dialect *dialect =
-        edge_dialects[data[0] & 0x10 ? 3 + (data[0] & 0xf) % 8 : data[0] % 3];
+        edge_dialects[data[0] & 0x10 ? 3 + (data[0] & 0xf) % 15 : data[0] % 3];
+    if (dialect->upload == EDGE_UPLOAD_RECORDING) /* fuzz_media.c has the forms. */
+        return 0;
     uint8_t *exact = fuzz_copy(data + 1, n - 1);
     lifted((char *)exact, n - 1);
     if (data[0] & 0x40)

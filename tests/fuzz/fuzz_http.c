@@ -1,123 +1,140 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Sends the input to a real HTTP server on loopback; its first bytes choose how it is cut. Every
- * request that reaches the handler must be legal. When the client is gone, no connection and no
- * body memory may be left.
+ * Sends the input to a real HTTP server on loopback. The first byte has flags, and the next four
+ * choose how the input is cut. Every request that reaches the handler must be legal, and its
+ * decompressed body must fit the limit. When the client is gone, no connection and no body memory
+ * may be left.
  */
+#include "proto/base/buf.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
-#include "proto/http/server.h"
-#include "tests/fuzz/fuzz.h"
+#include "tests/fuzz/loopback.h"
 
-#include <arpa/inet.h>
-#include <errno.h>
-#include <poll.h>
-#include <sys/socket.h>
-#include <unistd.h>
+enum { BODY_MAX = 4096, STREAMED_MAX = 3 * HTTP_BODY_PIECE, HEAD_MAX = 2048, CUTS = 4 };
 
-enum { BODY_MAX = 4096, CUTS = 4, TURNS = 64 };
+enum flag {
+    HALF_CLOSE = 1,
+    HOLD = 2,   /* The handler holds the body, and asks for it later. */
+    STREAM = 4, /* The handler takes a held body in pieces. */
+    LIMIT = 8,  /* The handler lowers the limit of the body. */
+    SCARCE = 16 /* The server has memory for only one plain body. */
+};
 
 static uv_loop_t loop;
-static struct http_server *server;
+static struct {
+    uint8_t flags;
+    struct http_request *held;
+    size_t streamed_bytes;
+} handler;
+
+static void on_head(void *context, struct http_request *req)
+{
+    (void)context;
+    const char *path = http_request_path(req);
+    FUZZ_HOLDS(path[0] == '/' || strcmp(path, "*") == 0);
+    FUZZ_HOLDS(!strpbrk(path, " \r\n?") && !strpbrk(http_request_query(req), " \r\n"));
+    FUZZ_HOLDS(!strpbrk(http_request_host(req), " \r\n/@"));
+    for (size_t i = 0; i < http_request_header_count(req); i++) {
+        const char *name, *value;
+        http_request_header_at(req, i, &name, &value);
+        FUZZ_HOLDS(name[0] && !strpbrk(name, " \t\r\n:") && !strpbrk(value, "\r\n"));
+    }
+    (void)http_request_decode_body(req);
+    if (handler.flags & LIMIT)
+        http_request_limit_body(req, BODY_MAX / 64);
+    if (handler.flags & HOLD) {
+        http_request_hold_body(req);
+        handler.held = req;
+    }
+}
 
 static void on_request(void *context, struct http_request *req)
 {
     size_t n;
     (void)context;
     const char *body = http_request_body(req, &n);
-    FUZZ_HOLDS(n <= BODY_MAX);
-    const char *path = http_request_path(req);
-    FUZZ_HOLDS(path[0] == '/' || strcmp(path, "*") == 0);
-    for (size_t i = 0; i < http_request_header_count(req); i++) {
-        const char *name, *value;
-        http_request_header_at(req, i, &name, &value);
-        FUZZ_HOLDS(name[0] && !strpbrk(name, " \t\r\n:") && !strpbrk(value, "\r\n"));
-    }
+    FUZZ_HOLDS(n <= BODY_MAX && n <= http_request_body_limit(req));
     http_reply(req, 200, NULL, 0, body, n);
 }
 
-static void open_server(void)
+static void on_body_news(void *req, int status, const char *reason)
 {
+    struct base_buf piece = {0};
+    FUZZ_HOLDS(status <= 200 || reason != NULL);
+    if (status <= 200)
+        http_request_take_body(req, &piece);
+    handler.streamed_bytes += base_buf_len(&piece);
+    FUZZ_HOLDS(handler.streamed_bytes <= STREAMED_MAX);
+    base_buf_close(&piece);
+    if (status != 0)
+        http_reply(req, status, NULL, 0, "", 0);
+}
+
+static void on_client_gone(void *context, struct http_request *req)
+{
+    (void)context;
+    handler.held = NULL;
+    http_abort(req);
+}
+
+static struct http_server *open_server(size_t body_total_bytes)
+{
+    struct http_server *server;
     struct http_config config;
     http_config_init(&config);
+    config.limits.head_bytes = HEAD_MAX;
+    config.limits.url_bytes = HEAD_MAX / 4;
     config.limits.body_bytes = BODY_MAX;
-    config.handler.on_request = on_request;
-    FUZZ_HOLDS(uv_loop_init(&loop) == 0);
+    config.limits.body_total_bytes = body_total_bytes;
+    config.limits.pipelined = HTTP_PIPELINED_FEW;
+    config.handler = (struct http_handler){
+        .on_head = on_head, .on_request = on_request, .on_client_gone = on_client_gone};
     FUZZ_HOLDS(http_server_new(&server, &loop, &config) == 0);
+    return server;
 }
 
-/* Each time from another address of 127/8: connections that the server closed first keep their port
- * for a while, and would soon hold every port of one address. */
-static int dial(void)
+static void serve(int fd)
 {
-    static uint32_t calls;
-    const int on = 1;
-    const struct sockaddr_in from = {.sin_family = AF_INET,
-                                     .sin_addr.s_addr = htonl(0x7f010000U + ++calls % 0x00fe0000U)};
-    const struct sockaddr_in to = {.sin_family = AF_INET,
-                                   .sin_port = htons(http_server_port(server)),
-                                   .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-    const struct linger reset = {.l_onoff = 1}; /* frees our port at once */
-    int fd = socket(AF_INET, SOCK_STREAM, 0);
-    FUZZ_HOLDS(fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof reset) == 0);
-    FUZZ_HOLDS(setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &on, sizeof on) == 0);
-    FUZZ_HOLDS(bind(fd, (const struct sockaddr *)&from, sizeof from) == 0);
-    int rv = connect(fd, (const struct sockaddr *)&to, sizeof to);
-    struct pollfd wait = {.fd = fd, .events = POLLOUT};
-    if (rv != 0 && errno == EINTR) /* libFuzzer looks at its clock */
-        rv = poll(&wait, 1, 1000) == 1 ? 0 : -1;
-    FUZZ_HOLDS(rv == 0);
-    return fd;
-}
-
-static void turn(void)
-{
-    (void)uv_run(&loop, UV_RUN_NOWAIT);
-}
-
-/* Reads the answers, so that the server never waits for us. */
-static void drain(int fd)
-{
-    char bytes[4096];
-    while (recv(fd, bytes, sizeof bytes, MSG_DONTWAIT) > 0) {
+    for (loopback_run(&loop); handler.held != NULL; loopback_run(&loop)) {
+        struct http_request *req = handler.held;
+        handler.held = NULL;
+        handler.streamed_bytes = 0;
+        if (handler.flags & STREAM)
+            http_request_stream_body(req, STREAMED_MAX, on_body_news, req);
+        else
+            http_request_read_body(req);
     }
+    loopback_discard(fd);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
+    static struct http_server *roomy, *scarce;
     struct fuzz_source s = {data, n};
     size_t cut[CUTS];
-    struct http_stats stats;
-    if (!server)
-        open_server();
-    const bool half_close = fuzz_byte(&s) & 1;
+    if (roomy == NULL) {
+        FUZZ_HOLDS(uv_loop_init(&loop) == 0);
+        roomy = open_server(SIZE_MAX);
+        scarce = open_server(BODY_MAX);
+    }
+    handler.flags = fuzz_byte(&s);
     for (int i = 0; i < CUTS; i++)
         cut[i] = fuzz_byte(&s);
-    int fd = dial();
-    turn();
+    const struct http_server *server = handler.flags & SCARCE ? scarce : roomy;
+    const int fd = loopback_dial(http_server_port(server));
     for (int i = 0; s.n > 0; i++) {
         const size_t want = i < CUTS && cut[i] > 0 ? cut[i] : s.n;
         const size_t piece = want < s.n ? want : s.n;
         const ssize_t sent = send(fd, s.p, piece, MSG_NOSIGNAL | MSG_DONTWAIT);
-        turn();
-        drain(fd);
+        serve(fd);
         if (sent <= 0)
             break;
         s.p += sent;
         s.n -= (size_t)sent;
     }
-    if (half_close) {
+    if (handler.flags & HALF_CLOSE) {
         (void)shutdown(fd, SHUT_WR);
-        turn();
-        turn();
-        drain(fd);
+        serve(fd);
     }
-    (void)close(fd);
-    for (int i = 0; i < TURNS; i++) {
-        http_server_stats(server, &stats);
-        if (stats.connections == 0)
-            break;
-        (void)uv_run(&loop, i < 4 ? UV_RUN_NOWAIT : UV_RUN_ONCE);
-    }
-    FUZZ_HOLDS(stats.connections == 0 && stats.body_bytes == 0);
+    loopback_leave(fd, &loop, server);
     return 0;
 }

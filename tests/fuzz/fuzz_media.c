@@ -1,13 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Forms, recordings, transcripts, rerank and AAC. The first byte chooses one. A form's parts cover
- * its body without a gap. The provider's form has the fields and the file that the edge has read. A
- * transcript passes the edge unchanged. The bound of a rerank covers each pair of query and document.
+ * Forms, recordings and images, transcripts, rerank and AAC. The first byte chooses one. A form's
+ * parts cover its body without a gap. The provider's form has the fields and the file that the edge
+ * has read. A file in base64 decodes to its bytes. A transcript passes the edge unchanged. The bound
+ * of a rerank covers each pair of query and document.
  */
 #include "edge/audio/aac.h"
+#include "edge/dialect/audio.h"
+#include "edge/dialect/data.h"
 #include "edge/dialect/form.h"
+#include "edge/dialect/image.h"
 #include "edge/dialect/multipart.h"
 #include "edge/dialect/transcription.h"
 #include "tests/fuzz/fuzz.h"
+
+#include <sodium.h>
 
 #define TYPE "multipart/form-data; boundary=BB"
 
@@ -98,6 +104,28 @@ static void form(const char *p, size_t n)
     form_of(&edge_dialect_image_edits, p, n);
 }
 
+/* The target encodes the file itself, because a mutation of base64 seldom keeps a format valid. */
+static void inline_file(const char *p, size_t n)
+{
+    const size_t room = sodium_base64_encoded_len(n, sodium_base64_VARIANT_ORIGINAL);
+    char *text = malloc(room);
+    uint32_t width, height;
+    FUZZ_HOLDS(text != NULL);
+    sodium_bin2base64(text, room, (const uint8_t *)p, n, sodium_base64_VARIANT_ORIGINAL);
+    char *exact = (char *)fuzz_copy(text, room - 1);
+    const struct proto_str base64 = {exact, (uint32_t)room - 1};
+    const char *type = edge_image_type((struct proto_str){p, (uint32_t)n});
+    if (edge_image_size(base64, &width, &height)) {
+        const int64_t tokens = edge_image_tokens(width, height);
+        FUZZ_HOLDS(type != NULL);
+        FUZZ_HOLDS(tokens >= EDGE_IMAGE_TOKENS_LEAST && tokens <= EDGE_IMAGE_TOKENS_MAX);
+    }
+    FUZZ_HOLDS(!edge_audio_is_dense(base64) || type == NULL);
+    FUZZ_HOLDS(edge_data_decode(base64, text, n) == n && memcmp(text, p, n) == 0);
+    free(exact);
+    free(text);
+}
+
 static void recording(const char *p, size_t n)
 {
     struct edge_recording r;
@@ -105,6 +133,7 @@ static void recording(const char *p, size_t n)
     FUZZ_HOLDS(r.seconds >= 1 && r.seconds <= r.most_seconds);
     FUZZ_HOLDS(r.most_seconds <= EDGE_RECORDING_SECONDS_MAX);
     FUZZ_HOLDS(r.extension != NULL || r.seconds > (int64_t)n / 1000);
+    inline_file(p, n);
 }
 
 /* An AudioSpecificConfig of two bytes, and one sample. No MP4 file has to stay valid around them. */

@@ -13,6 +13,7 @@
 static struct edge_scanner *scanner;
 static const struct edge_scan_list *lists[2];
 static const struct edge_scan_query query = {UINT32_MAX, true, lists, 2, false};
+static const struct edge_scan_query lenient = {.kinds = UINT32_MAX, .spare_examples = true};
 
 static bool is_utf8(struct scan_text text)
 {
@@ -33,10 +34,10 @@ static void fold(struct scan_text text)
 }
 
 /* Returns a digest of the findings. */
-static uint64_t scan(struct scan_text text)
+static uint64_t scan(const struct edge_scan_query *q, struct scan_text text)
 {
     struct edge_scan_findings found = {0};
-    const int rc = edge_scan(scanner, &query, (const char *)text.bytes, text.size, &found);
+    const int rc = edge_scan(scanner, q, (const char *)text.bytes, text.size, &found);
     const bool valid = is_utf8(text);
     uint64_t digest = 0;
     FUZZ_HOLDS(rc == 0 || rc == -E2BIG);
@@ -80,9 +81,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     lists[1] = words;
     FUZZ_HOLDS(scanner && lists[0] && words);
     fold(text);
-    const uint64_t digest = scan(text);
+    const uint64_t digest = scan(&query, text);
     hide(data, n);
-    FUZZ_HOLDS(scan(text) == digest);
+    (void)scan(&lenient, text);
+    FUZZ_HOLDS(scan(&query, text) == digest);
     edge_scan_list_free(words);
     return 0;
 }

@@ -307,6 +307,14 @@ int ledger_client_status(struct ledger_client *c, uint32_t id, unsigned timeout_
 
 /* ---- for tests ---- */
 
+static bool concerns_org(const struct proto_command *c)
+{
+    if (c->head.kind == PROTO_CMD_link_make)
+        return c->body.link_make.role != PROTO_ROLE_operator;
+    return c->head.kind != PROTO_CMD_price_import && c->head.kind != PROTO_CMD_service_make &&
+           c->head.kind != PROTO_CMD_feature_level;
+}
+
 struct proto_result test_ledger_do(struct proto_command *command)
 {
     uint8_t bytes[PROTO_COMMAND_MAX];
@@ -316,8 +324,7 @@ struct proto_result test_ledger_do(struct proto_command *command)
     proto_uuid_stamp(&command->head.id, (base_wall_us() - L.ago_us) / 1000);
     if (command->head.kind != PROTO_CMD_genesis) {
         command->head.cred = L.operator;
-        if (command->head.kind != PROTO_CMD_price_import &&
-            command->head.kind != PROTO_CMD_service_make)
+        if (concerns_org(command))
             command->head.org = L.org;
     }
     CHECK(proto_command_put(&w, command));
