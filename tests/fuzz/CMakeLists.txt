@@ -25,21 +25,14 @@ endfunction()
 hf_fuzz(command holdfast_proto)
 hf_fuzz(envelope holdfast_proto)
 hf_fuzz(serve holdfast_node)
-hf_fuzz(core holdfast_core)
-hf_fuzz(peer holdfast_raft)
-hf_fuzz(gossip holdfast_client)
+hf_fuzz(peer fuzz_large_blocks holdfast_raft)
 hf_fuzz(report holdfast_attention)
 hf_fuzz(gemini holdfast_edge)
 hf_fuzz(conf holdfast_edge holdfast_node)
-hf_fuzz(http holdfast_http)
 hf_fuzz(sse holdfast_edge)
 hf_fuzz(bedrock holdfast_edge)
-hf_fuzz(translate holdfast_edge)
-hf_fuzz(repair holdfast_edge)
-hf_fuzz(redact holdfast_edge)
 hf_fuzz(body holdfast_edge)
 hf_fuzz(media holdfast_edge)
-hf_fuzz(admin holdfast_admin)
 hf_fuzz(batch holdfast_edge)
 hf_fuzz(grant holdfast_edge)
 hf_fuzz(letter holdfast_edge)
@@ -54,19 +47,101 @@ hf_fuzz(trace holdfast_edge)
 hf_fuzz(litellm holdfast_edge)
 hf_fuzz(scim holdfast_edge)
 hf_fuzz(order holdfast_edge)
-hf_fuzz(stripe holdfast_edge)
 hf_fuzz(prices holdfast_prices holdfast_edge)
 hf_fuzz(net holdfast_net)
-hf_fuzz(scan holdfast_scan)
 hf_fuzz(data holdfast_copy holdfast_net)
-hf_fuzz(seed holdfast_copy)
+hf_fuzz(seed replay_fixture)
 hf_fuzz(history holdfast_copy)
 hf_fuzz(proof holdfast_proof)
 
-# This target replaces the client's socket, the memory budget and the search for another target.
-add_library(fuzz_relay_wraps INTERFACE)
-foreach(name http_begin http_write http_end http_abort http_reply http_reply_buf http_request_header
-        exchange_has_room exchange_has_other_target ledger_client_level edge_prices_version)
-    target_link_options(fuzz_relay_wraps INTERFACE -Wl,--wrap=${name})
-endforeach()
-hf_fuzz(relay holdfast_edge fuzz_relay_wraps)
+# hf_fuzz_wrap(NAME functions...): the target replaces these functions (wrap.h).
+function(hf_fuzz_wrap name)
+    list(TRANSFORM ARGN PREPEND -Wl,--wrap= OUTPUT_VARIABLE options)
+    target_link_options(fuzzcase-${name} PRIVATE ${options})
+    if(HOLDFAST_FUZZ)
+        target_link_options(fuzz-${name} PRIVATE ${options})
+    endif()
+endfunction()
+
+hf_fuzz(stripe holdfast_edge)
+hf_fuzz_wrap(stripe http_request_body http_request_header admin_call_reply admin_call_fail
+             billing_wake stripe_send)
+hf_fuzz(masking holdfast_edge)
+hf_fuzz(detector holdfast_edge)
+hf_fuzz(headers holdfast_edge)
+hf_fuzz_wrap(headers curl_easy_setopt curl_easy_getinfo fetch_connect_prepare)
+hf_fuzz(smtp holdfast_edge)
+hf_fuzz_wrap(smtp curl_easy_setopt curl_easy_perform uv_thread_create uv_thread_join)
+hf_fuzz(probe holdfast_edge)
+hf_fuzz_wrap(probe edge_provider_fetch fetch_free)
+hf_fuzz(remote holdfast_edge)
+hf_fuzz_wrap(remote poller_job_fetch poller_job_send poller_job_ask poller_job_fail
+             poller_job_settle http_request_header)
+
+# These targets have many seeds, so ctest runs fewer mutations of each.
+function(hf_fuzz_wide)
+    math(EXPR HOLDFAST_FUZZ_ROUNDS "${HOLDFAST_FUZZ_ROUNDS} / 4")
+    hf_fuzz(${ARGN})
+endfunction()
+hf_fuzz_wide(admin holdfast_admin)
+hf_fuzz_wide(http holdfast_http)
+hf_fuzz_wide(redact holdfast_edge)
+hf_fuzz_wide(scan holdfast_scan)
+hf_fuzz_wide(translate holdfast_edge)
+hf_fuzz_wide(repair holdfast_edge)
+hf_fuzz_wide(usage holdfast_edge)
+hf_fuzz_wide(relay holdfast_edge)
+hf_fuzz_wrap(relay http_begin http_write http_end http_abort http_reply http_reply_buf
+             http_request_header ledger_client_level exchange_has_room edge_prices_version
+             exchange_has_other_target exchange_seek_larger_model exchange_seek_paused_target
+             exchange_skip_unsuited fetch_was_sent)
+
+# A whole worker, with the tests' ledger and without outbound connections: edge/rig.h.
+add_library(fuzz_edge_rig OBJECT edge/exact_head.c edge/provider.c edge/rig.c ../unit/test_ledger.c)
+target_link_libraries(fuzz_edge_rig PUBLIC holdfast_edge holdfast_core)
+
+# An input of these targets takes milliseconds, so ctest runs fewer mutations.
+function(hf_fuzz_slow)
+    math(EXPR HOLDFAST_FUZZ_ROUNDS "${HOLDFAST_FUZZ_ROUNDS} / 40")
+    hf_fuzz(${ARGN})
+endfunction()
+hf_fuzz_slow(edge fuzz_edge_rig)
+hf_fuzz_wrap(edge fetch_start fetch_free fetch_call_withdraw fetch_pause fetch_silent_ms
+             fetch_was_sent fetch_body_sent http_server_new http_request_path http_request_query
+             http_request_header http_request_header_at edge_memo_scan)
+hf_fuzz_slow(tls holdfast_edge holdfast_certs)
+
+add_library(fuzz_message_json STATIC message_json.c)
+target_link_libraries(fuzz_message_json PUBLIC holdfast_proto hf::yyjson)
+hf_fuzz(spend fuzz_message_json holdfast_usage holdfast_admin)
+
+add_library(fuzz_large_blocks STATIC large_blocks.c)
+target_link_libraries(fuzz_large_blocks PUBLIC holdfast_base)
+target_link_options(fuzz_large_blocks INTERFACE -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free)
+
+add_library(fuzz_machine STATIC machine.c)
+target_link_libraries(fuzz_machine PUBLIC fuzz_message_json holdfast_core fuzz_large_blocks)
+hf_fuzz(core fuzz_machine holdfast_node holdfast_admin)
+
+add_library(fuzz_identity_edge STATIC identity_edge.c)
+target_link_libraries(fuzz_identity_edge PUBLIC fuzz_machine holdfast_edge)
+hf_fuzz(identity fuzz_identity_edge)
+hf_fuzz_wrap(identity http_request_method http_request_method_name http_request_path
+             http_request_query http_request_body http_request_header http_request_peer
+             http_request_is_gone http_request_note_field http_reply http_abort ledger_client_submit
+             ledger_client_query ledger_client_level people_prover_add fetch_whole fetch_free
+             http_server_new ledger_client_new)
+
+hf_fuzz(replies fuzz_message_json holdfast_client)
+hf_fuzz_wrap(replies ledger_channel_new ledger_channel_point ledger_channel_connected
+             ledger_channel_cause ledger_channel_address ledger_channel_send ledger_channel_redial
+             ledger_channel_wake ledger_channel_close)
+
+hf_fuzz(certificate holdfast_net)
+hf_fuzz_wrap(certificate net_keyring_take net_keys_release net_revoked_has)
+
+add_library(fuzz_claims STATIC ${PROJECT_SOURCE_DIR}/ledger/server/claims.c)
+target_link_libraries(fuzz_claims PUBLIC holdfast_node holdfast_client)
+hf_fuzz(gossip fuzz_claims)
+hf_fuzz_wrap(gossip net_conn_send net_keyring_take net_keys_release peers_has_process
+             peers_answered_ms)
