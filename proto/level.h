@@ -80,6 +80,7 @@ enum {
     PROTO_LEVEL_REFUSAL_MAIL = 18,  /* a refusal is mailed to whoever can raise the budget */
     PROTO_LEVEL_LEAD_BLOCKS = 18,   /* a lead can block the keys of their team */
     PROTO_LEVEL_INVITE_FLAGS = 18,  /* an invitation can name a lead or finance */
+    PROTO_LEVEL_OWNER_ZONE = 18,    /* the owners of the operator's org can set its time zone */
     PROTO_LEVEL_LATEST = 18,
     PROTO_LEVEL_MAX = UINT16_MAX
 };

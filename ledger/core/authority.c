@@ -7,8 +7,6 @@
 #include "ledger/core/operator_org.h"
 #include "ledger/core/people/user.h"
 
-enum { PROTO_LEVEL_OWNER_ZONE = 18 }; /* the owners of the operator's org can set its time zone */
-
 static void add_flags(struct core_machine *m, const struct core_user *u, struct core_authority *who)
 {
     who->leads = core_user_leads(m, &who->org, u);

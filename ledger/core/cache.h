@@ -111,13 +111,4 @@ void core_cache_written(struct core_cache *c);
 __attribute__((warn_unused_result)) int core_cache_visit(struct core_cache *c,
                                                          core_change_visit *visit, void *ctx);
 
-/* Brings all cache lines of p[0..n) into the processor's cache. Speed only. */
-static inline void core_fetch_lines(const void *p, size_t n)
-{
-    enum { LINE = 64 };
-    uintptr_t from = (uintptr_t)p & ~(uintptr_t)(LINE - 1);
-    for (uintptr_t at = from; at < (uintptr_t)p + n; at += LINE)
-        __builtin_prefetch((const uint8_t *)p + (at - (uintptr_t)p), 1);
-}
-
 #endif
