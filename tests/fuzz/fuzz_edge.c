@@ -9,7 +9,7 @@
  * No connection ends without a response. No response has status 500, invalid JSON, or the
  * provider's key.
  * The ledger can decode every command. Every call ends, and leaves no connection and no body.
- * With the variable HOLDFAST_FUZZ_SHOW, the target prints the responses.
+ * FUZZ_TRACE=1 prints the responses.
  */
 #include "edge/dialect/json.h"
 #include "proto/text/str.h"
@@ -167,7 +167,7 @@ static void ask(struct proto_str text, bool knows_provider_key)
     const int fd = loopback_dial(http_server_port(server));
     const bool is_complete = converse(fd, &request, &received);
     const struct proto_str response = edge_buf_str(&received);
-    if (getenv("HOLDFAST_FUZZ_SHOW") != NULL)
+    if (getenv("FUZZ_TRACE") != NULL)
         (void)fwrite(response.p, 1, response.n, stderr);
     FUZZ_HOLDS(knows_provider_key || !has(response, RIG_PROVIDER_KEY));
     if (is_complete)
