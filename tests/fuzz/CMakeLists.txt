@@ -83,7 +83,7 @@ hf_fuzz(remote holdfast_edge)
 hf_fuzz_wrap(remote poller_job_fetch poller_job_send poller_job_ask poller_job_fail
              poller_job_settle http_request_header)
 
-# These targets have many or long seeds, so ctest runs fewer mutations of each.
+# These targets have many seeds, so ctest runs fewer mutations of each.
 function(hf_fuzz_wide)
     math(EXPR HOLDFAST_FUZZ_ROUNDS "${HOLDFAST_FUZZ_ROUNDS} / 4")
     hf_fuzz(${ARGN})
@@ -126,11 +126,11 @@ target_link_options(fuzz_large_blocks INTERFACE -Wl,--wrap=malloc,--wrap=calloc,
 
 add_library(fuzz_machine STATIC machine.c)
 target_link_libraries(fuzz_machine PUBLIC fuzz_message_json holdfast_core fuzz_large_blocks)
-hf_fuzz_wide(core fuzz_machine holdfast_node holdfast_admin)
+hf_fuzz(core fuzz_machine holdfast_node holdfast_admin)
 
 add_library(fuzz_identity_edge STATIC identity_edge.c)
 target_link_libraries(fuzz_identity_edge PUBLIC fuzz_machine holdfast_edge)
-hf_fuzz_wide(identity fuzz_identity_edge)
+hf_fuzz(identity fuzz_identity_edge)
 hf_fuzz_wrap(identity http_request_method http_request_method_name http_request_path
              http_request_query http_request_body http_request_header http_request_peer
              http_request_is_gone http_request_note_field http_reply http_abort ledger_client_submit
