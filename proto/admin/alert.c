@@ -40,9 +40,8 @@ static const struct admin_operation operations[] = {
          "For maker_left, 'subject' is the member who has left, and 'label' lists the shared keys "
          "that this member has made. For provider_failing and provider_healthy, 'name' is the "
          "provider. For trouble and trouble_ended, 'label' and 'name' are the kind and subject of "
-         "a "
-         "line in 'attention'. The kinds own_budget, refusal and raised go to no channel. They are "
-         "mailed to the member, the team's leads or the admins."},
+         "a line in 'attention'. The kinds own_budget, refusal and raised go to no channel. They "
+         "are mailed to the member, the team's leads or the admins."},
     {0}};
 
 const struct admin_noun admin_alert = {"alert", "Shows what people were told about spending.",

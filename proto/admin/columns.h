@@ -25,7 +25,8 @@ static inline bool admin_is_fixed_column(const struct admin_operation *op,
     case PROTO_QUERY_budgets:
         return strcmp(f->name, "set_aside") != 0;
     case PROTO_QUERY_orgs:
-        return strcmp(f->name, "set_aside") != 0 && strcmp(f->name, "ceiling") != 0;
+        return strcmp(f->name, "set_aside") != 0 && strcmp(f->name, "ceiling") != 0 &&
+               strcmp(f->name, "refusal_mail") != 0;
     case PROTO_QUERY_keys:
         return strcmp(f->name, "children") != 0 && strcmp(f->name, "has_children") != 0 &&
                strcmp(f->name, "blocked_by") != 0;
