@@ -20,7 +20,8 @@ static bool has_batch(const struct shadow *s, struct proto_answer *a, const stru
     const bool has_object = for_key && row.id.n > 0 && s->clock_us <= b->opened_us + 45 * DAY;
     wanted_object = shadow_object(b->object_at, has_object ? b->object_n : 0);
     row.due_us = b->due_us ? b->due_us - s->behind_us : 0;
-    row.cancel = !proto_batch_ended(row.state) && (o->paused || o->key[row.key].revoked);
+    row.cancel = !proto_batch_ended(row.state) &&
+                 (o->paused || o->key[row.key].revoked || o->key[row.key].given_up);
     return batch_row_is(a, &row);
 }
 

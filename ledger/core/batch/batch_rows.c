@@ -4,13 +4,14 @@
 #include "ledger/core/batch/batch.h"
 #include "ledger/core/catalogue.h"
 #include "ledger/core/hold.h"
+#include "ledger/core/key_block.h"
 #include "ledger/core/page.h"
 
 static bool must_cancel(struct core_machine *m, const struct core_batching *y)
 {
     const struct core_org *org = core_org_get(m, &y->org_id);
     const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &y->org_id, y->b->key);
-    return (org && org->paused) || (key && key->revoked);
+    return (org && org->paused) || (key && core_key_is_given_up(key));
 }
 
 static void add_price(struct core_machine *m, const struct core_batching *y,
