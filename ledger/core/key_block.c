@@ -67,18 +67,29 @@ bool core_key_block_binds(const struct core_machine *m, const struct core_apikey
     return (key->limited.marks & CORE_MARK_LEAD_BLOCK) || core_key_is_of_sign_in(key);
 }
 
+/* Returns whether a block binds u, on a key that has all these marks. */
+static bool has_binding_block(struct core_machine *m, const struct proto_uuid *org,
+                              const struct core_user *u, unsigned marks)
+{
+    for (unsigned i = 0; i < u->keys_n; i++) {
+        const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, u->keys[i]);
+        if (key && core_key_block_binds(m, key) && (key->limited.marks & marks) == marks)
+            return true;
+    }
+    return false;
+}
+
+bool core_key_block_binds_member(struct core_machine *m, const struct proto_uuid *org,
+                                 const struct core_user *u)
+{
+    return has_binding_block(m, org, u, 0);
+}
+
 bool core_key_block_bars(struct core_machine *m, const struct core_command *x,
                          const struct core_user *u)
 {
     const struct proto_key_create *c = &x->c->body.key_create;
-    const bool signs_in = proto_is_sign_in_key(c->label, c->public);
-    for (unsigned i = 0; i < u->keys_n; i++) {
-        const struct core_apikey *key =
-            core_get_numbered(m, CORE_TABLE_key, &x->org_id, u->keys[i]);
-        if (!key || !core_key_block_binds(m, key))
-            continue;
-        if (signs_in || ((key->limited.marks & CORE_MARK_LEAD_BLOCK) && !is_by_admin(x)))
-            return true;
-    }
-    return false;
+    if (proto_is_sign_in_key(c->label, c->public))
+        return core_key_block_binds_member(m, &x->org_id, u);
+    return !is_by_admin(x) && has_binding_block(m, &x->org_id, u, CORE_MARK_LEAD_BLOCK);
 }

@@ -33,6 +33,8 @@ enum proto_code core_key_block_lead_may(struct core_machine *m, const struct cor
 void core_key_block_set(const struct core_command *x, struct core_apikey *key, bool blocked);
 
 bool core_key_block_binds(const struct core_machine *m, const struct core_apikey *key);
+bool core_key_block_binds_member(struct core_machine *m, const struct proto_uuid *org,
+                                 const struct core_user *u);
 /* Returns whether a block forbids the key_create in x, which makes a personal key for u. */
 bool core_key_block_bars(struct core_machine *m, const struct core_command *x,
                          const struct core_user *u);

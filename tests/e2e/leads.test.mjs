@@ -242,6 +242,7 @@ test('F102 key set lets a lead block the team\'s keys, and lift only a lead\'s b
     await spend(org, other, [200]);
     assertRefused(await block('laptop', false, dev), /needs an admin/);
     assertRefused(await dev.send('key/create', { label: 'second' }), /one of your keys is blocked.*ask a lead/);
+    assertRefused(await dev.send('account/leave', { erase: true }), /leave without erasing/);
     await lead.ok('key/set', { key: 'laptop', blocked: false });
     await spend(org, dev, [200]);
     await spend(org, lead, [200]);

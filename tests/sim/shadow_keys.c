@@ -3,6 +3,7 @@
  */
 #include "shadow.h"
 #include "shadow_children.h"
+#include "shadow_leads.h"
 
 #include <stdlib.h>
 
@@ -113,6 +114,14 @@ static bool is_sign_in(const struct proto_key_create *v)
 static bool block_binds(const struct shadow *s, const struct shadow_key *k)
 {
     return shadow_level(s) >= 18 && k->user && k->blocked && (k->lead_blocked || k->of_sign_in);
+}
+
+bool shadow_has_binding_block(const struct shadow *s, const struct shadow_org *o, uint32_t user)
+{
+    for (const struct shadow_key *k = o->key + 1; k <= o->key + o->keys; k++)
+        if (k->user == user && !k->revoked && block_binds(s, k))
+            return true;
+    return false;
 }
 
 static bool is_barred(const struct shadow *s, const struct shadow_org *o, uint32_t user,

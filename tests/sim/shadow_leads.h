@@ -11,6 +11,7 @@ unsigned shadow_lead_raise_code(const struct shadow_org *o, uint32_t team,
                                 const struct shadow_budget *b, uint32_t user);
 bool shadow_lead_may_raise(const struct shadow_org *o, const struct shadow_budget *b,
                            uint32_t user);
+bool shadow_has_binding_block(const struct shadow *s, const struct shadow_org *o, uint32_t user);
 bool shadow_lead_may_set_key(const struct shadow_org *o, uint32_t lead,
                              const struct proto_key_set *v);
 /* Call this before the user leaves the team. */

@@ -178,6 +178,8 @@ unsigned shadow_people_may(const struct shadow *s, unsigned org, const struct sh
     case PROTO_CMD_member_remove:
         return may_remove(s, org, by, &c->body.member_remove);
     case PROTO_CMD_member_leave:
+        if (c->body.member_leave.erase && shadow_has_binding_block(s, o, by->user))
+            return PROTO_FORBIDDEN;
         return may_give(s, by, by->role);
     case PROTO_CMD_people_set:
         return may_settings(s, o, by, &c->body.people_set);

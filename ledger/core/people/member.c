@@ -245,7 +245,8 @@ const struct core_handler core_handle_member_remove = {.may = remove_may, .run =
 static bool is_restricted(struct core_machine *m, const struct core_command *x,
                           const struct core_user *u)
 {
-    return u->blocked || core_limit_binds_member(m, &x->org_id, x->who.user) ||
+    return u->blocked || core_key_block_binds_member(m, &x->org_id, u) ||
+           core_limit_binds_member(m, &x->org_id, x->who.user) ||
            core_list_get(m, &x->org_id, PROTO_LIST_member, x->who.user).n > 0;
 }
 
