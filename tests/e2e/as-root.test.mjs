@@ -43,8 +43,18 @@ test('F67_root_in_a_users_installation', { skip: process.getuid() !== 0 && 'it n
             assert.equal(await m.shell('find private'), before);
         }
     });
+    await m.shell('mkdir -m 755 bin && install $(type -p holdfastctl holdfast-edge holdfast-ledger) bin');
+    await t.test('mail reads the password with the user\'s rights, even if the data folder is root\'s', async () => {
+        const settings = ['smtp = smtp://127.0.0.1:9', 'from = a@example.com', 'smtp_user = a', 'smtp_password_file = password'];
+        await prepare(`chown 0 copy/data && install -m 600 copy/keys/openai copy/password
+            sed -i '/^.courier]/a ${settings.join('\\n')}' copy/edge.conf`);
+        const mail = () => m.shell('bin/holdfastctl mail --to a@example.com --dir copy');
+        await assert.rejects(mail(), /smtp_password_file.*Permission denied/s);
+        await m.shell('chown 65534 copy/password');
+        await assert.rejects(mail(), /not sent.*connect/s);
+    });
     await t.test('the weekly price update and its file are the user\'s', async () => {
-        await prepare('mkdir -m 755 bin && install $(type -p holdfastctl holdfast-edge holdfast-ledger) bin');
+        await prepare('true');
         await m.shell('bin/holdfastctl setup --price-timer --dir copy');
         const owner = await m.shell('stat -c %u copy/price-timer');
         await m.shell('chown 0 copy/operator.token');

@@ -20,6 +20,7 @@ struct mail {
     const struct args *a;
     struct place place;
     yyjson_mut_val *record; /* The record of the setup. */
+    struct child_user user; /* Who runs the test. */
     char to[PROTO_ADDRESS_MAX + 1];
     char password[ASK_LINE_MAX]; /* "": the server needs no login. */
 };
@@ -82,10 +83,14 @@ static int read_password(struct mail *m)
     return CTL_OK;
 }
 
+/* The test sends a file that edge.conf names to a server that edge.conf names. So in a user's
+ * installation it runs as that user, whoever owns the data folder. */
 static int open_place(struct mail *m)
 {
     const int rv = expose_open_place(m->c, args_text(m->a, "dir"), &m->place, &m->record);
-    (void)rights_restore();
+    m->user = rights_restore();
+    if (rv == CTL_OK && !m->user.other)
+        m->user = owner_of(&m->place);
     if (rv == CTL_OK && disk_has(m->place.dir, PLACE_EDGE_ONLY))
         return ctl_fail(m->c, CTL_USAGE, "usage",
                         "an added edge sends no mail: run this command on a machine with a node");
@@ -128,7 +133,7 @@ static int send_test(struct mail *m, const char *conf)
     const struct disk_path edge = disk_path(m->place.bin, "holdfast-edge");
     const struct disk_path file = disk_path(m->place.dir, conf);
     const char *argv[] = {edge.text, "--config", file.text, "--test-mail", m->to, NULL};
-    const int status = child_run(argv, owner_of(&m->place), said);
+    const int status = child_run(argv, m->user, said);
     if (status == 0)
         return CTL_OK;
     const char *cause = said;
