@@ -168,7 +168,7 @@ test('F69_a_refused_member_comes_first_until_a_raise_in_the_table_of_members', a
     assert.match(await members.last().innerText(), /None in 31 days/);
     await look('budgets-of-members');
     await visit(page, 'Overview');
-    assert.equal(await page.locator('.page > :not(.stack) h2').first().textContent(), 'Who is refused');
+    assert.equal(await page.locator('.page > .columns h2').first().textContent(), 'Who is refused');
     assert.equal(await page.locator('.card', { hasText: /^(Who is refused|Budgets at risk)/ }).getByText(mia.email).count(), 1);
     await look('overview-refused');
     await visit(page, 'Budgets');

@@ -21,7 +21,7 @@ const { cluster, url, relay } = await startWithPeople({ after }, {
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '1.004' }) });
 const acme = await Tenant.create(cluster, 'acme', { args: ['--credit-line', 'unlimited'] });
 await acme.budget('org', null, '100', '--window', 'monthly');
-await acme.budget('member', '*', '2', '--window', 'monthly');
+const ofEachMember = await acme.budget('member', '*', '2', '--window', 'monthly');
 await acme.ctl('settings', 'set', '--budget-mails', 'yes');
 for (const [team, limit] of [['research', '3.5'], ['sales', '50']]) {
     await acme.ctl('team', 'create', '--name', team);
@@ -238,7 +238,7 @@ test('F96_a_link_to_a_member_of_another_team_names_no_command', async () => {
 test('F96_a_developer_sees_own_figures_that_do_not_pass_for_those_of_the_organisation', async () => {
     await be(dev, '#/');
     const texts = await readAll('dev');
-    assert.doesNotMatch(Object.values(texts).join(), /peer|lead@|Closest to the limit|Raise|Export CSV/);
+    assert.doesNotMatch(Object.values(texts).join(), /peer|lead@|Closest to the limit|Raise\b|Export CSV/);
     assert.match(texts['my-keys'], /Calls are refused by the budget of the team research, which has \$0\.49 left this month/);
     assert.match(texts.overview, /only your own figures.*What you spend.*Left to spend\s+\$0\.49.*Spent\s+\$2\.01/s);
     assert.doesNotMatch(texts.teams, /Whole organisation/);
@@ -356,4 +356,19 @@ test('F102_the_invitation_form_names_a_lead_and_finance_and_Invite_again_keeps_b
     await submit('Send invitation');
     assert.deepEqual(await row('head@').locator('[data-title=Role] .badge').allTextContents(), ['Lead', 'Finance']);
     await picture('people-invited');
+});
+
+test('F102_Members_offers_Raise_beside_a_refused_person_who_has_no_member_budget', async () => {
+    await acme.ctl('budget', 'delete', '--budget', String(ofEachMember));
+    await acme.ctl('team', 'create', '--name', 'support');
+    await acme.budget('team', 'support', '1.5', '--window', 'monthly');
+    const person = await developer('help', 'support');
+    assert.deepEqual([await call(person), await call(person)], [200, 402]);
+    await be(admin, '#/members');
+    assert.match(await row(person.email).innerText(), /The team’s budget refuses calls/);
+    assert.equal(await row(dev.email).getByText('Raise').count(), 0);
+    await pressButton(page, `Raise ${person.email}`);
+    await dialog.getByLabel('New limit this month').fill('3');
+    await submit('Raise');
+    assert.equal(await call(person), 200);
 });

@@ -38,7 +38,7 @@ function counts(budget, key) {
 }
 
 /** @param {Budget} budget */
-const stopsCalls = (budget) => isRefusing(budget) || (budget.state === 'used_up' && budget.mode === 'hard_block');
+export const stopsCalls = (budget) => isRefusing(budget) || (budget.state === 'used_up' && budget.mode === 'hard_block');
 
 /** Those that stop calls come first, and then those with the least left. @param {Caller} key @param {Budget[]} budgets */
 const ceilingsOf = (key, budgets) => budgets.filter((budget) => counts(budget, key) && budget.mode !== 'alert_only' && budget.limit !== null)

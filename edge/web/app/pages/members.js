@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The roster. The edge searches, and the page holds only the rows that it shows.
 import { asUnknown } from '../activity.js';
-import { get, getAll, getPages, list } from '../api.js';
-import { bindingNote, isRefusing } from '../budget-state.js';
+import { getAll, getPages, list } from '../api.js';
+import { bindingName, bindingNote, isRefusing } from '../budget-state.js';
 import { count, date, money } from '../format.js';
 import { ROLES, SCIM_NOTES, STOPS, addressOf, dutiesOf, manages, memberLink, withoutRole } from '../people.js';
 import { canOf, mayRaise } from '../rights.js';
@@ -12,13 +12,17 @@ import { addButton, badge, button, card, empty, heading, muted, named, pager, pi
 import { teamChoices } from '../ui/subject.js';
 import { amounts, fullest, modelsNote, raiseBudget, raiseFor } from './budgets.js';
 import { invitationsCard, invitationsPage, invite } from './invitations.js';
+import { ceilingOf, stopsCalls } from './key-ceiling.js';
 import { editMember, removeMember } from './member-dialogs.js';
 import { importMembers } from './member-import.js';
 import { memberPage } from './member.js';
 import { membersSeeCard } from './members-see.js';
 
 /** @import { Me, Member, Row, View } from '../../answers.ts' */
-/** @typedef {Member & { month?: number, budget?: Row<'budget/members'> }} Spender `month` is this month's spend, if it is known */
+/**
+ * `month` is this month's spend, if it is known. `stopping` is the team's or the organisation's budget, if it stops the member's calls.
+ * @typedef {Member & { month?: number, budget?: Row<'budget/members'>, stopping?: Row<'budget/list'> }} Spender
+ */
 
 const ROWS = 50;
 const SHOW = { '': 'Everybody', owner: 'Owners', admin: 'Admins', member: 'Members', viewer: 'Viewers', all: 'Removed ones, too' };
@@ -46,6 +50,12 @@ async function search(query, teams) {
 /** @param {Row<'budget/members'>} budget */
 const countsTheMonth = ({ window, models, limit }) => window === 'monthly' && models.length === 0 && limit !== null;
 
+/** @param {Member} member @param {Row<'budget/list'>[]} budgets */
+function stoppingBudget({ team, keys }, budgets) {
+    const ceiling = ceilingOf({ team }, budgets.filter(({ scope, deleted }) => !deleted && (scope === 'team' || scope === 'org')));
+    return keys > 0 && ceiling && stopsCalls(ceiling) ? ceiling : undefined;
+}
+
 /**
  * Adds the month's spend and one budget: the one that refuses the member, or else the monthly one, or else the fullest.
  * @param {Member[]} members in the order of their numbers, like the list of their budgets
@@ -56,27 +66,33 @@ async function withSpend(members) {
         return [];
     }
     const last = members[members.length - 1].member;
-    const [counters, usage] = await Promise.all([
+    const [counters, usage, all] = await Promise.all([
         getPages('budget/members', { after: members[0].member - 1 }, (rows) => Number(rows.at(-1)?.member) >= last).catch(asUnknown),
-        getAll('usage', { by: 'member', month: 'this', partial: true }).catch(asUnknown)]);
+        getAll('usage', { by: 'member', month: 'this', partial: true }).catch(asUnknown),
+        getAll('budget/list').catch(asUnknown)]);
     const spent = usage && new Map(usage.map((row) => [row.member, row.spent_nanos]));
     return members.map((member) => {
         const own = counters?.rows.filter((row) => row.member === member.member) ?? [];
         const budgets = fullest(own.map((row) => ({ ...row, name: addressOf(member) })));
         const budget = budgets.find(isRefusing) ?? budgets.find(countsTheMonth) ?? budgets[0];
+        const stopping = stoppingBudget(member, all ?? []);
         if (budget && countsTheMonth(budget)) {
-            return { ...member, budget, month: budget.spent_nanos };
+            return { ...member, budget, stopping, month: budget.spent_nanos };
         }
-        return { ...member, budget, month: spent ? spent.get(member.member) ?? 0 : undefined };
+        return { ...member, budget, stopping, month: spent ? spent.get(member.member) ?? 0 : undefined };
     });
 }
 
 /** @param {Spender} member */
-function monthCell({ month, budget }) {
+function monthCell({ month, budget, stopping }) {
     if (budget && countsTheMonth(budget)) {
         return [amounts(budget), bindingNote(budget)];
     }
-    return [month === undefined ? muted('Unknown') : money(month), budget && [amounts(budget), h('div.note', modelsNote(budget)), bindingNote(budget)]];
+    const spent = month === undefined ? muted('Unknown') : money(month);
+    if (budget) {
+        return [spent, amounts(budget), h('div.note', modelsNote(budget)), bindingNote(budget)];
+    }
+    return [spent, stopping && h('div.note.caution', `${bindingName({ binding_scope: stopping.scope })} refuses calls`)];
 }
 
 /**
@@ -84,17 +100,12 @@ function monthCell({ month, budget }) {
  * A lead has Raise beside each member of the team.
  * @param {Me} me @param {Spender} member
  */
-function raiseAction(me, { budget, team }) {
-    if (!budget || !mayRaise(me, budget, team === me.team)) {
-        return false;
-    }
-    if (!canOf(me)('manage') || isRefusing(budget) || budget.state === 'used_up') {
+function raiseAction(me, { budget, stopping, team }) {
+    const isAdmin = canOf(me)('manage');
+    if (budget && mayRaise(me, budget, team === me.team) && (!isAdmin || isRefusing(budget) || budget.state === 'used_up')) {
         return () => raiseFor(budget);
     }
-    if (budget.binding_refuses && budget.binding_scope !== 'member') {
-        return async () => raiseBudget(await get('budget/show', { budget: `#${budget.binding}` }));
-    }
-    return false;
+    return isAdmin && stopping && (() => raiseBudget(stopping));
 }
 
 /** @param {Me} me @param {Spender} member */
