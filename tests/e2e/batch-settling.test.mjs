@@ -11,7 +11,7 @@ import OpenAI, { toFile } from 'openai';
 import { checkProof } from '../../edge/web/app/proof.js';
 import { AS_BILLED, Batches, INPUT, OUTPUT } from './lib/batches.mjs';
 import { program } from './lib/place.mjs';
-import { Port, sha256, uuidText, word } from './lib/port.mjs';
+import { Port, credential, named, sha256, uuidText, word } from './lib/port.mjs';
 import { run } from './lib/process.mjs';
 import { FLAG, Tenant, dollars, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
@@ -143,6 +143,20 @@ test('F72_a_batch_frees_its_place_in_a_limit_and_a_revoked_key_or_a_pause_cancel
     for (const it of all) {
         assert.equal((await it.reaches('settled')).charged, LINE);
     }
+});
+
+test('F102_a_batch_is_cancelled_when_its_member_revokes_a_blocked_key', async () => {
+    const tenant = await customer();
+    const [session, apiKey] = [credential('wb'), credential('sk')];
+    const asMember = { cred: session, org: tenant.org };
+    await inTurn('join')({ cred: cluster.operatorToken(), org: tenant.org }, [{ role: 'member', session }]);
+    const fields = named(apiKey);
+    const [key] = await port.all([['key_create', asMember, { ...fields, label: `sign-in-${fields.public}` }]]);
+    tenant.made = { key, api_key: apiKey };
+    const it = await running(tenant, 'chat', [ask(), ask()]);
+    await tenant.ctl('key', 'set', '--key', String(key), '--blocked', 'yes');
+    await port.all([['key_revoke', asMember, { key }]]);
+    assert.equal((await it.reaches('settled')).charged, LINE);
 });
 
 test('F72_a_batch_whose_edge_died_is_found_or_given_back', async () => {
