@@ -49,6 +49,14 @@ test('F44_the_guide_audits_the_books', async (t) => {
         assertShows(await type([machine], lines), linesUnder(PAGE, heading, 'text'));
     });
 
+    await t.test('F102 replay fits a long name and large amounts into 80 columns', async () => {
+        const name = 'an-organisation-with-a-very-long-name';
+        await machine.ctl('org', 'create', '--name', name);
+        await machine.ctl('deposit', '--org', name, '--amount', '987654321.123456789');
+        const { shown } = await onTerminal('holdfast-replay', ['--data', machine.file('data/node')]);
+        assert.match(shown, /-long-name\n(?=.{1,80}$) +0.00( 987654321.123456789){2} +0 +ok$/m);
+    });
+
     await t.test('exit codes', async () => {
         const replay = (...args) => run(program('holdfast-replay'), ['--data', machine.file('data/node'), ...args], { check: false });
         assert.equal((await replay('--expect-head', `5:${'0'.repeat(64)}`)).status, 1);

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 static enum replay_moment moment_of(const struct replay *r)
 {
@@ -118,39 +119,63 @@ static void print_spend_table(const struct replay *r)
     }
 }
 
-/* Fits 80 columns. A long name gets a line of its own. */
-static void print_terminal_row(const char *name, const struct proto_printed amounts[3],
+enum { AMOUNTS = 3, AMOUNT_COLUMNS_MIN = 15, NAME_AND_AMOUNT_COLUMNS = 61 };
+
+struct amounts {
+    struct proto_printed cell[AMOUNTS];
+};
+
+/* On credit, sum and balance stay 0, so a terminal's table always has the spend. */
+static struct amounts amounts_of(const struct replay *r, const struct replay_book *k)
+{
+    const struct row w = row_of(k, moment_of(r));
+    const struct replay_charges *charges = charges_of(r, k);
+    return (struct amounts){{proto_dollars(charges->spend),
+                             proto_dollars(r->o->spend ? charges->fee : w.tally->sum),
+                             proto_dollars(r->o->spend ? charges->given_back : w.balance)}};
+}
+
+static int amount_width(const struct replay *r)
+{
+    size_t width = AMOUNT_COLUMNS_MIN;
+    for (const struct replay_book *k = r->books.first; k; k = k->next) {
+        if (!shown(r, k))
+            continue;
+        const struct amounts amounts = amounts_of(r, k);
+        for (int i = 0; i < AMOUNTS; i++)
+            width = MAX(width, strlen(amounts.cell[i].text));
+    }
+    return (int)width;
+}
+
+/* Fits 80 columns. A name for which the amounts leave no room gets a line of its own. */
+static void print_terminal_row(const char *name, struct amounts amounts, int width,
                                const char *drift, const char *status)
 {
-    enum { NAME_COLUMNS = 16 };
-    if (strlen(name) > NAME_COLUMNS) {
+    const int name_width = MAX(0, NAME_AND_AMOUNT_COLUMNS - AMOUNTS * width);
+    if (strlen(name) > (size_t)name_width) {
         (void)puts(name);
         name = "";
     }
-    (void)printf("%-*s %15s %15s %15s %5s  %s\n", NAME_COLUMNS, name, amounts[0].text,
-                 amounts[1].text, amounts[2].text, drift, status);
+    (void)printf("%-*s", name_width, name);
+    for (int i = 0; i < AMOUNTS; i++)
+        (void)printf(" %*s", width, amounts.cell[i].text);
+    (void)printf(" %5s  %s\n", drift, status);
 }
 
-/* On credit, sum and balance stay 0, so the table always has the spend. */
 static void print_terminal_table(const struct replay *r)
 {
-    static const struct proto_printed balance_heads[] = {{"spend"}, {"sum"}, {"balance"}};
-    static const struct proto_printed spend_heads[] = {{"spend"}, {"fee"}, {"given_back"}};
-    print_terminal_row("name", r->o->spend ? spend_heads : balance_heads, "drift", "status");
+    static const struct amounts balance_heads = {{{"spend"}, {"sum"}, {"balance"}}};
+    static const struct amounts spend_heads = {{{"spend"}, {"fee"}, {"given_back"}}};
+    const int width = amount_width(r);
+    print_terminal_row("name", r->o->spend ? spend_heads : balance_heads, width, "drift", "status");
     for (const struct replay_book *k = r->books.first; k; k = k->next) {
         if (!shown(r, k))
             continue;
         const struct row w = row_of(k, moment_of(r));
-        const struct replay_charges *charges = charges_of(r, k);
-        struct proto_printed amounts[] = {proto_dollars(charges->spend),
-                                          proto_dollars(w.tally->sum), proto_dollars(w.balance)};
-        if (r->o->spend) {
-            amounts[1] = proto_dollars(charges->fee);
-            amounts[2] = proto_dollars(charges->given_back);
-        }
         const struct proto_printed id = proto_uuid_string(&k->org);
-        print_terminal_row(k->name[0] ? k->name : id.text, amounts, drift_text(&w).text,
-                           status_word(&w));
+        print_terminal_row(k->name[0] ? k->name : id.text, amounts_of(r, k), width,
+                           drift_text(&w).text, status_word(&w));
     }
 }
 
@@ -262,10 +287,11 @@ static void print_result(const struct replay *r)
         (void)printf("result   proven against digest %" PRIu64 "\n", r->o->digest_index);
     } else {
         const bool is_narrow = base_is_for_person(STDOUT_FILENO);
-        (void)printf("result   internally consistent\n"
-                     "         (a log that was rewritten as a whole is found only with a head that%s"
-                     "was kept%selsewhere: --expect-head)\n",
-                     is_narrow ? NEXT_LINE : " ", is_narrow ? " " : NEXT_LINE);
+        (void)printf(
+            "result   internally consistent\n"
+            "         (a log that was rewritten as a whole is found only with a head that%s"
+            "was kept%selsewhere: --expect-head)\n",
+            is_narrow ? NEXT_LINE : " ", is_narrow ? " " : NEXT_LINE);
     }
 }
 
