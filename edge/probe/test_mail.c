@@ -48,7 +48,10 @@ static int send_test(const struct courier_config *config, const char *to,
     char id[32];
     uv_loop_t loop;
     if (config->smtp == NULL)
-        return fail(-EINVAL, "no mail server is set up: [courier] has no smtp", error);
+        return fail(
+            -EINVAL,
+            "no mail server is set up: [courier] has no smtp. See 'holdfastctl mail --help'",
+            error);
     if (uv_loop_init(&loop) < 0)
         return fail(-EIO, "cannot start an event loop", error);
     struct letter_note *note = letter_begin(&letter);
