@@ -248,6 +248,7 @@ sign_in() {
     [ -n "$(text_field user_code)" ] || fail "$hf_url is not Holdfast's API"
     printf 'Open this link in a browser:\n\n%s\n\nThere, type the code %s\n' \
         "$(text_field verification_uri)" "$(text_field user_code)"
+    [ ! -t 1 ] || echo 'If that page refuses the sign-in, press Ctrl-C here.'
     await_confirmation
     hf_key=$(text_field access_token)
     case $hf_key in '' | *[!A-Za-z0-9_-]*) fail "$hf_url has sent no valid key" ;; esac

@@ -130,10 +130,18 @@ static bool sign_in_helps(const struct edge_error *error)
            strcmp(error->code, "key_revoked") == 0;
 }
 
+/* The block of a team or a member has a cause, which brings its own advice. */
+static bool is_block_of_key(const struct edge_error *error)
+{
+    return error->stop == 0 && error->code != NULL && strcmp(error->code, "key_blocked") == 0;
+}
+
 void edge_key_advise(const struct edge_config *config, struct http_request *req,
                      struct edge_error *error)
 {
     edge_error_word_stop(error, edge_config_dashboard(config));
+    if (is_block_of_key(error))
+        edge_error_add(error, " Ask an admin, or the lead who has blocked it, to lift the block.");
     if (!config->people.terminal_sign_in || !sign_in_helps(error))
         return;
     struct edge_request r = {.config = config, .http = req};

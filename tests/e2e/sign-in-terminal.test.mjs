@@ -183,6 +183,7 @@ test('F102 sign-in gives no key after a lead\'s block, even after a sign-out or 
     const child = await childOf(key);
     await lead.ok('key/set', { key: label, blocked: true });
     assert.deepEqual([errorOf(await call(key)).code, errorOf(await call(child)).code], ['key_blocked', 'key_blocked']);
+    assert.match(errorOf(await call(key)).message, /^The key is blocked\. Ask an admin, or the lead[^.]*\.$/);
     await assertBarred(dev, /a lead has blocked your key 'sign-in-laptop-.*ask a lead of the team 'red'/);
 
     assert.equal((await revoke(key)).status, 200);
@@ -201,6 +202,8 @@ test('F102 sign-in gives no key after an admin\'s block, even after rotation, ex
     assert.equal(errorOf(await call(rotated)).code, 'key_blocked');
     await acme.ctl('key', 'set', '--key', label, '--expires', '1s');
     await until('the key has expired', async () => errorOf(await call(rotated)).code === 'key_expired');
+    const info = await fetch(`${cluster.edgeUrl(1)}/v1/key`, { headers: { authorization: `Bearer ${rotated}` } });
+    assert.equal((await info.json()).error.code, 'key_blocked', 'holdfast.sh must start no sign-in');
     await assertBarred(dev, /is blocked.*ask an admin/);
     assert.match((await dev.ok('key/revoke', { key: label })).notice, /until its block is lifted/);
     await assertBarred(dev, /is blocked.*ask an admin/);

@@ -2,6 +2,7 @@
  * The query `whoami`: whose credential it is.
  */
 #include "ledger/core/access.h"
+#include "ledger/core/key_block.h"
 #include "ledger/core/login.h"
 #include "ledger/core/page.h"
 #include "ledger/core/people/invitation.h"
@@ -111,6 +112,16 @@ static void child_identity(struct page *p, const struct core_org *org,
     v->member = 0;
 }
 
+/* KEY_EXPIRED would send the member to a sign-in, which a binding block forbids. */
+static bool block_outlasts_key(struct page *p)
+{
+    if (p->code != PROTO_KEY_EXPIRED)
+        return false;
+    const struct core_apikey *key =
+        core_get_numbered(p->m, CORE_TABLE_key, &p->who.org, p->who.key);
+    return key && core_key_block_binds(p->m, key);
+}
+
 static bool whoami_row(struct page *p)
 {
     struct proto_identity v = {.operator= p->who.role == PROTO_ROLE_operator,
@@ -126,6 +137,8 @@ static bool whoami_row(struct page *p)
     }
     if (p->who.role == PROTO_ROLE_key) {
         const struct core_apikey *key = core_authority_key(p->m, &p->who, &p->code);
+        if (block_outlasts_key(p))
+            p->code = PROTO_KEY_BLOCKED;
         if (org && org->paused == CORE_ORG_DELETED)
             p->code = PROTO_KEY_REVOKED;
         personal_identity(p, &v);
