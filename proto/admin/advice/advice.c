@@ -80,18 +80,13 @@ static bool compare_payments(struct admin_advice *a)
 
 /* ---- life ---- */
 
-static advice_part *const parts[] = {read_budget,       advice_same,
-                                     advice_delivery,   tell_of_budget,
-                                     advice_user,       advice_find_subjects,
-                                     advice_read_names, advice_tell_names,
-                                     advice_spent,      advice_patterns,
-                                     advice_defaults,   advice_raise,
-                                     advice_stopped,    advice_credit,
-                                     advice_risk,       advice_search,
-                                     miss_webhook,      advice_made_keys,
-                                     compare_payments,  advice_binding,
-                                     advice_aliases,    advice_kept_block,
-                                     advice_sign_in_key, NULL};
+static advice_part *const parts[] = {
+    read_budget,    advice_same,          advice_delivery,    tell_of_budget,
+    advice_user,    advice_find_subjects, advice_read_names,  advice_tell_names,
+    advice_spent,   advice_patterns,      advice_defaults,    advice_raise,
+    advice_stopped, advice_credit,        advice_risk,        advice_search,
+    miss_webhook,   advice_made_keys,     compare_payments,   advice_binding,
+    advice_aliases, advice_kept_block,    advice_sign_in_key, NULL};
 static advice_part *const preview_parts[] = {
     tell_of_budget,  advice_find_subjects, advice_read_names, advice_tell_names,
     advice_patterns, advice_defaults,      advice_aliases,    NULL};
