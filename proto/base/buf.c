@@ -46,6 +46,10 @@ int base_buf_reserve(struct base_buf *b, size_t n)
     }
     if (held + n <= b->cap)
         return 0;
+#ifdef HOLDFAST_EXACT_BUFFERS /* for fuzzing: spare bytes would hide overruns and stale pointers */
+    if (held + n <= FIRST_CAP)
+        return base_buf_grow(b, held + n);
+#endif
     size_t cap = b->cap ? b->cap : FIRST_CAP;
     while (cap < held + n)
         cap *= 2;

@@ -7,11 +7,15 @@ set(HOLDFAST_FUZZ_ROUNDS 200 CACHE STRING "Mutations of each kept input that cte
 if(HOLDFAST_FUZZ AND NOT CMAKE_C_COMPILER_ID STREQUAL "Clang")
     message(FATAL_ERROR "HOLDFAST_FUZZ needs clang: tests/fuzz/run configures it")
 endif()
+if(HOLDFAST_FUZZ)
+    set_property(SOURCE ${CMAKE_SOURCE_DIR}/proto/base/buf.c TARGET_DIRECTORY holdfast_base
+                 PROPERTY COMPILE_DEFINITIONS HOLDFAST_EXACT_BUFFERS)
+endif()
 
 # Every build compiles the mutator, so that the compiler and the linters check it.
-add_library(fuzz_json_mutator OBJECT json_mutator.c)
-target_link_libraries(fuzz_json_mutator PUBLIC hf::yyjson)
-target_compile_options(fuzz_json_mutator PRIVATE -fno-sanitize=all)
+add_library(fuzz_mutator OBJECT mutator.c)
+target_link_libraries(fuzz_mutator PUBLIC hf::yyjson)
+target_compile_options(fuzz_mutator PRIVATE -fno-sanitize=all)
 
 function(hf_fuzz name)
     add_executable(fuzzcase-${name} fuzz_${name}.c main.c)
@@ -22,7 +26,7 @@ function(hf_fuzz name)
     set_tests_properties(fuzz.${name} PROPERTIES TIMEOUT 120)
     if(HOLDFAST_FUZZ)
         add_executable(fuzz-${name} fuzz_${name}.c)
-        target_link_libraries(fuzz-${name} PRIVATE fuzz_json_mutator ${ARGN})
+        target_link_libraries(fuzz-${name} PRIVATE fuzz_mutator ${ARGN})
         target_link_options(fuzz-${name} PRIVATE -fsanitize=fuzzer)
     endif()
 endfunction()

@@ -67,6 +67,7 @@ def fuzz(target: str, seconds: int, parsers: list[Parser]) -> Run:
         f"-dict={dictionary}",
         "-entropic=0",  # In large targets, its count of rare features takes most of the time.
         f"-artifact_prefix={BUILD}/failures/{target}-",
+        "-len_control=50",  # Short inputs come first. A custom mutator would turn that off.
         "-timeout=30",
         "-rss_limit_mb=2048",
         "-print_funcs=0",

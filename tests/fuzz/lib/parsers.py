@@ -33,7 +33,7 @@ def read_row(party: str, line: str) -> Parser:
         pattern, _, functions = entry.partition(":")
         paths = sorted(ROOT.glob(pattern))
         if not paths:
-            print(f"parsers/{party}.txt: no file matches {pattern}", file=sys.stderr)
+            sys.exit(f"parsers/{party}.txt: no file matches {pattern}")
         sources.update(dict.fromkeys(paths, functions))
     return Parser(party, name, [target for target in targets.split() if target != "-"], sources)
 

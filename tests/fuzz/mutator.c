@@ -2,7 +2,8 @@
  * Mutations for libFuzzer that keep JSON valid. Most changes of single bytes end in the JSON
  * library's syntax error, and never reach our code. These mutations find a value anywhere in an
  * input, also in an event stream or behind HTTP headers, and change the value as a whole. Names come
- * from the dictionary that $HOLDFAST_FUZZ_DICTIONARY names. Other inputs get libFuzzer's mutations.
+ * from the dictionary that $HOLDFAST_FUZZ_DICTIONARY names. Any input also gets libFuzzer's
+ * mutations, and one that makes a token longer.
  */
 #include "tests/fuzz/fuzz.h"
 
@@ -266,6 +267,18 @@ static size_t splice_text(struct span input, struct span old, uint8_t *out, size
     return before + text_n + after;
 }
 
+/* Repeats a few bytes in place. A longer token reaches no new line before it overflows something, so
+ * libFuzzer's own small steps seldom get there. */
+static size_t stretch(uint8_t *data, size_t n, size_t max)
+{
+    const size_t at = below(n);
+    const size_t period = 1 + below(n - at < 3 ? n - at : 3);
+    const size_t length = 1 + below(near_a_limit(10));
+    for (; text_n < length; text_n++)
+        text[text_n] = data[at + text_n % period];
+    return splice_text((struct span){data, n}, (struct span){data + at, 0}, data, max);
+}
+
 static void begin(unsigned seed)
 {
     if (n_words == 0)
@@ -277,6 +290,8 @@ static void begin(unsigned seed)
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t n, size_t max, unsigned seed)
 {
     begin(seed);
+    if (n > 0 && below(8) == 0)
+        return stretch(data, n, max);
     const struct span input = {data, n};
     const struct span value = find_value(input);
     if (value.n == 0 || below(3) == 0)
