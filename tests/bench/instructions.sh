@@ -38,7 +38,7 @@ own_instructions() { # FUNCTION [FLAG of the bench]...: with all it calls
         awk -v object="/$(basename "$bench")]" '
             # Lines of code that was inlined from a header name no object.
             /hash_many\.c:/ { next }
-            /^ *[0-9,]+ \(/ && (index($0, object) || /[ \/](ledger|proto|tests)\/[^ ]*:/) {
+            /^ *[0-9,]+ \(/ && (index($0, object) || /[ \/](ledger|proto|tests)\/[^ ]*:/ || /_fortified\.h:[^[]*$/) {
                 gsub(",", "", $1); sum += $1
             }
             END { print sum + 0 }'
@@ -60,7 +60,9 @@ count() { # NAME
         return
     fi
     # callgrind_annotate would count a call that began before the dump as its caller's own work.
-    awk '/^f[lie]=/ { ours = /[=\/](edge\/(exchange\/)?([a-z]+\/)?|proto\/http\/)[a-z_0-9]+\.[ch]$/ }
+    # A fortified function that was inlined belongs to the code around it.
+    awk '/^f[ie]=.*\/bits\/(strings?_fortified|stdio2)\.h$/ { next }
+         /^f[lie]=/ { ours = /[=\/](edge\/(exchange\/)?([a-z]+\/)?|proto\/http\/)[a-z_0-9]+\.[ch]$/ }
          /^calls=/ { getline; next }
          ours && /^[0-9*+-]/ { sum += $2 }
          END { print sum + 0 }' "$work/edge.$((2 * ${edge_part[$1]}))"
