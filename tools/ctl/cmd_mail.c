@@ -225,6 +225,5 @@ const struct args_command cmd_mail = {
     .notes = "If the server accepts the test mail, the command changes edge.conf on this machine, "
              "and reloads the edge. With --to alone, it only tests the present settings. See "
              "docs/guides/alerts.md.",
-    .example = "holdfastctl mail --server smtp://mail.example.com:587 --user holdfast \\\n"
-               "--from alerts@example.com --to you@example.com\n"
+    .example = "holdfastctl mail --server smtp://HOST:587 --user NAME --from SENDER --to YOU\n"
                "holdfastctl mail --to you@example.com"};
