@@ -14,7 +14,7 @@ from .lines import coverage_table
 from .parsers import BUILD, HERE, TARGETS, Parser
 
 STATE = BUILD / "campaign.json"
-TURN_SECONDS = 60
+TURN_SECONDS_MAX = 60
 # A target's share of the time grows with the trust that its input lacks.
 WEIGHTS = {"client": 4, "provider": 4, "identity": 4, "peer": 2, "operator": 1}
 
@@ -48,6 +48,7 @@ def campaign(hours: float, parsers: list[Parser]) -> bool:
     earlier = json.loads(STATE.read_text()) if STATE.exists() else {}
     totals = {target: earlier.get(target, {"seconds": 0, "executions": 0}) for target in TARGETS}
     cores = len(os.sched_getaffinity(0))
+    turn_seconds = min(TURN_SECONDS_MAX, 1 + int(hours * 3600 / len(TARGETS)))
     waiting = set(TARGETS)
     running = {}
 
@@ -60,7 +61,7 @@ def campaign(hours: float, parsers: list[Parser]) -> bool:
         while running or next_target():
             while len(running) < cores and (target := next_target()):
                 waiting.remove(target)
-                running[pool.submit(fuzz, target, TURN_SECONDS, parsers)] = target
+                running[pool.submit(fuzz, target, turn_seconds, parsers)] = target
             for future in wait(running, return_when=FIRST_COMPLETED).done:
                 target, run = running.pop(future), future.result()
                 totals[target]["seconds"] += run.cpu_seconds
