@@ -121,7 +121,7 @@ void proto_text_time(struct proto_text *t, int64_t us)
 {
     const int64_t day_us = INT64_C(86400000000);
     int64_t days = us / day_us - (us % day_us < 0);
-    int64_t rest = us - days * day_us;
+    int64_t rest = (us % day_us + day_us) % day_us;
     int64_t y, m, d;
     civil(days, &y, &m, &d);
     put_padded(t, y, 4);
