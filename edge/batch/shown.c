@@ -40,10 +40,11 @@ static void hide_our_keys(yyjson_mut_val *metadata)
 
 static bool show_openai(const struct batch_job *j, yyjson_mut_doc *doc, yyjson_mut_val *batch)
 {
-    char input[BATCH_SHOWN_BYTES];
+    char *input;
     yyjson_mut_val *metadata = yyjson_mut_obj_get(batch, "metadata");
-    (void)snprintf(input, sizeof input, "%s%s", admin_text_of(batch, "input_file_id").p,
-                   admin_text_of(metadata, BATCH_FILE_KEY).p);
+    if (asprintf(&input, "%s%s", admin_text_of(batch, "input_file_id").p,
+                 admin_text_of(metadata, BATCH_FILE_KEY).p) < 0)
+        return false;
     JSON_EACH (error, yyjson_mut_ptr_get(batch, "/errors/data")) {
         const struct proto_str copy = admin_text_of(error, "message"); /* `doc` owns it. */
         edge_provider_hide_account(j->id.provider, (char *)copy.p, copy.n);
@@ -52,6 +53,7 @@ static bool show_openai(const struct batch_job *j, yyjson_mut_doc *doc, yyjson_m
     if (yyjson_mut_is_obj(metadata) && yyjson_mut_obj_size(metadata) == 0)
         yyjson_mut_obj_replace(batch, yyjson_mut_str(doc, "metadata"), yyjson_mut_null(doc));
     (void)set(doc, batch, "input_file_id", input);
+    free(input);
     return sign_results(j, doc, batch, "output_file_id") &&
            sign_results(j, doc, batch, "error_file_id");
 }
