@@ -35,7 +35,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                              .utf8 = data[0] % 2 == 1};
     const struct proto_str text =
         admin_copy(s.doc, (struct proto_str){(const char *)data + 1, (uint32_t)size - 1});
-    FUZZ_HOLDS(paper_width(screen_shorten(&s, screen_escape(&s, text.p), s.width)) <= s.width);
+    const char *escaped = screen_escape(&s, text.p);
+    const char *shortened = screen_shorten(&s, escaped, s.width);
+    if (screen_has_secret(escaped))
+        FUZZ_HOLDS(strcmp(shortened, escaped) == 0);
+    else
+        FUZZ_HOLDS(paper_width(shortened) <= s.width);
     print_table(&s, text);
     document_print(&s, text);
     FUZZ_HOLDS(fclose(s.out) == 0);
