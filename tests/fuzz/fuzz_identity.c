@@ -233,7 +233,10 @@ static bool reaches_ledger(ledger_done *done, void *arg)
     run.on_answer = done;
     run.arg = arg;
     run.answer = (struct ledger_answer){.detail = "", .result = &run.result, .answer = &run.rows};
-    if (run.fault_in > 0 && --run.fault_in == 0) {
+    const bool is_due = run.fault_in == 1;
+    if (run.fault_in > 0)
+        run.fault_in--;
+    if (is_due) {
         run.result = (struct proto_result){.code = (uint16_t)run.fault_code};
         run.rows = (struct proto_answer){.code = run.result.code, .r = proto_reader_over("", 0)};
         if (run.fault_code == PROTO_CODE_COUNT)

@@ -134,7 +134,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
                                                        .loop = &loop};
     static const struct proto_command command = {.head.kind = PROTO_CMD_org_pause};
     static const struct proto_query query = {.head.kind = PROTO_QUERY_totals};
-    struct survey_node nodes[NODES] = {{.id = 1}, {.id = 2}, {.id = 3}};
+    struct survey_node *nodes = calloc(NODES, sizeof *nodes);
+    FUZZ_HOLDS(nodes != NULL);
+    for (unsigned i = 0; i < NODES; i++)
+        nodes[i].id = i + 1;
     struct survey survey = {0};
     struct ledger_client *client;
     char error[256], *text = fuzz_string(data, n), *lines = text;
@@ -158,6 +161,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     FUZZ_HOLDS(n_open == 0 && survey.left == 0);
     if (survey.done)
         check_survey(nodes);
+    free(nodes);
     free(text);
     return 0;
 }

@@ -23,6 +23,7 @@ static void note(struct usage_notes *notes, struct core_call *call, enum proto_e
     call->event = event;
     call->command = command;
     usage_note(notes, call);
+    call->command = NULL;
 }
 
 /* The calls cover 80 days, and are ever closer together. */

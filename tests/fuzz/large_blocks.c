@@ -13,10 +13,12 @@ enum { LARGE = 30000, BLOCKS_MAX = 32 }; /* Further blocks are not reused. */
 #pragma clang attribute push(__attribute__((no_sanitize("coverage"))), apply_to = function)
 #endif
 
+/* NOLINTBEGIN(bugprone-reserved-identifier): the linker chooses these names. */
 void *__real_malloc(size_t size);
 void *__real_calloc(size_t count, size_t size);
 void *__real_realloc(void *p, size_t size);
 void __real_free(void *p);
+/* NOLINTEND(bugprone-reserved-identifier) */
 
 bool large_blocks_learn;
 

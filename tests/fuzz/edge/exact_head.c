@@ -44,10 +44,12 @@ void rig_free_copies(void)
     }
 }
 
+/* NOLINTBEGIN(bugprone-reserved-identifier): the linker chooses these names. */
 __typeof__(http_request_path) __real_http_request_path, __wrap_http_request_path;
 __typeof__(http_request_query) __real_http_request_query, __wrap_http_request_query;
 __typeof__(http_request_header) __real_http_request_header, __wrap_http_request_header;
 __typeof__(http_request_header_at) __real_http_request_header_at, __wrap_http_request_header_at;
+/* NOLINTEND(bugprone-reserved-identifier) */
 
 const char *__wrap_http_request_path(const struct http_request *req)
 {

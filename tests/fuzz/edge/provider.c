@@ -50,11 +50,13 @@ static void check_request(const struct fetch_request *r)
     yyjson_doc_free(doc);
 }
 
+/* NOLINTBEGIN(bugprone-reserved-identifier): the linker chooses these names. */
 __typeof__(fetch_start) __wrap_fetch_start;
 __typeof__(fetch_free) __wrap_fetch_free, __wrap_fetch_call_withdraw;
 __typeof__(fetch_pause) __wrap_fetch_pause;
 __typeof__(fetch_silent_ms) __wrap_fetch_silent_ms;
 __typeof__(fetch_was_sent) __wrap_fetch_was_sent, __wrap_fetch_body_sent;
+/* NOLINTEND(bugprone-reserved-identifier) */
 
 int __wrap_fetch_start(struct fetcher *f, const struct fetch_request *request,
                        fetch_progress *on_progress, void *arg, struct fetch_call **out)

@@ -101,7 +101,9 @@ static void load_config(void)
 
 /* ---- the worker ---- */
 
+/* NOLINTBEGIN(bugprone-reserved-identifier): the linker chooses these names. */
 __typeof__(http_server_new) __real_http_server_new, __wrap_http_server_new;
+/* NOLINTEND(bugprone-reserved-identifier) */
 
 /* A worker hides its servers and its context. It opens the port for calls first. */
 int __wrap_http_server_new(struct http_server **out, uv_loop_t *loop,
@@ -118,9 +120,11 @@ int __wrap_http_server_new(struct http_server **out, uv_loop_t *loop,
     return 0;
 }
 
+/* NOLINTBEGIN(bugprone-reserved-identifier): the linker chooses these names. */
 __typeof__(edge_memo_scan) __real_edge_memo_scan, __wrap_edge_memo_scan;
 __attribute__((weak)) void __lsan_disable(void);
 __attribute__((weak)) void __lsan_enable(void);
+/* NOLINTEND(bugprone-reserved-identifier) */
 
 /* The memo points to its findings from mapped pages, which LeakSanitizer does not search. An edge
  * frees its memo when it ends, but this worker never ends. */
