@@ -61,7 +61,7 @@ static void note_call(struct usage_notes *notes, struct core_call *call, unsigne
 static void fill_store(void)
 {
     struct usage_notes notes = {0};
-    struct core_call call = {0};
+    struct core_call call = {.event = PROTO_EVENT_OPENED};
     ids.numbered[1] = message_new_id(&ids);
     ids.numbered[2] = message_new_id(&ids);
     for (unsigned i = 0; i < CALLS; i++)
