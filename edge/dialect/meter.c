@@ -145,7 +145,9 @@ void edge_meter_broken(struct edge_meter *meter, const char *json, size_t n)
         n = meter->outline->answer.n;
     }
     size_t at = edge_json_skip_blanks(json, n, 0);
-    if (at == n || (json[at] != '{' && json[at] != '['))
+    if (at < n && json[at] == '[') /* Gemini may send a list of responses. */
+        at = edge_json_skip_blanks(json, n, at + 1);
+    if (at == n || json[at] != '{')
         return;
     for (; at < n; at++) {
         if (json[at] != '"') {

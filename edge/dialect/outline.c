@@ -192,7 +192,7 @@ static void write_outline(struct outline *o)
     struct place p = {.at = edge_json_skip_blanks(a.p, a.n, 0)};
     if (p.at < a.n && a.p[p.at] == '[') /* Each item of Gemini's list is read like a response. */
         p.at = edge_json_skip_blanks(a.p, a.n, p.at + 1);
-    else if (p.at == a.n || a.p[p.at] != '{') /* sound, perhaps. No dialect finds anything in it */
+    if (p.at == a.n || a.p[p.at] != '{') /* sound, perhaps. No dialect finds anything in it */
         return;
     for (; p.at < a.n; p.at = edge_json_skip_blanks(a.p, a.n, p.at + 1))
         pass_token(o, &p);
