@@ -130,16 +130,6 @@ void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
         mail_member_and_leads(m, org_id, org, a);
 }
 
-bool core_alert_is_for_admin(struct core_machine *m, const struct proto_uuid *org_id,
-                             const struct core_alert *a, uint32_t user)
-{
-    const struct core_org *org = core_org_get(m, org_id);
-    if (!org || !org->refusal_mail || !proto_alert_is_refusal(a->kind, a->refused))
-        return false;
-    const struct core_user *u = core_user_get(m, org_id, user);
-    return u && (u->role == PROTO_ROLE_owner || u->role == PROTO_ROLE_admin);
-}
-
 void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a)
 {

@@ -33,9 +33,6 @@ void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
  * CORE_OWNERS_TOLD owners and admins who joined first. Without any reader, nothing is written. */
 void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
-/* Returns whether the alert is a refusal that this user may get as an owner or admin. */
-bool core_alert_is_for_admin(struct core_machine *m, const struct proto_uuid *org_id,
-                             const struct core_alert *a, uint32_t user);
 uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org);
 /* Returns whether an alert on a trouble, or on its end, could be written at this time. */
 bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_uuid *org_id,

@@ -8,7 +8,6 @@
 #include "ledger/core/hold.h"
 #include "ledger/core/name.h"
 #include "ledger/core/people/user.h"
-#include "ledger/core/refusal_mail.h"
 #include "ledger/core/threshold.h"
 #include "proto/family.h"
 
@@ -538,29 +537,6 @@ int64_t core_budget_unspent(const struct core_budget_matches *matches)
             least = unspent;
     }
     return least;
-}
-
-/* A `*` budget of models can have several counters in one call. */
-static bool has_refused(const struct core_budget_match *match, const struct proto_refused *r)
-{
-    return match->ref.budget == r->budget && match->of_others == r->of_others &&
-           (!r->of_others || r->scope != PROTO_SCOPE_model ||
-            proto_str_eq(core_budget_instance(match), r->instance));
-}
-
-void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,
-                              const struct core_budget_matches *matches)
-{
-    if (x->r->shape != PROTO_SHAPE_refused)
-        return;
-    for (uint32_t i = 0; i < matches->n; i++) {
-        const struct core_budget_match *match = &matches->e[i];
-        if (!has_refused(match, &x->r->body.refused))
-            continue;
-        core_mail_refusal(m, x, match);
-        if (match->counter)
-            core_threshold_refused(m, x, &match->ref, match->counter);
-    }
 }
 
 /* ---- counters ---- */

@@ -119,9 +119,6 @@ struct core_budget_left {
 struct core_budget_left core_budget_left_of(const struct core_budget_match *match);
 /* Of the tightest budget of the key and its member. */
 struct core_budget_left core_budget_left(const struct core_budget_matches *matches);
-/* x is refused. If x->r names one of these budgets as the cause, people may be told (threshold.h). */
-void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,
-                              const struct core_budget_matches *matches);
 /* Whether the budget has a soft limit, and a hold of this amount goes above it. */
 bool core_budget_above_soft(const struct core_budget_match *match, int64_t amount);
 /* The most that core_budget_check allows; not negative. */

@@ -18,6 +18,7 @@
 #include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/billing/topup.h"
+#include "ledger/core/refusal_mail.h"
 
 #include <sys/param.h>
 

@@ -44,3 +44,13 @@ bool core_alert_needs_lead(const struct core_alert *a, uint32_t user)
         return true;
     return is_of_budget(a, PROTO_SCOPE_team) || is_of_budget(a, PROTO_SCOPE_key);
 }
+
+bool core_alert_is_for_admin(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_alert *a, uint32_t user)
+{
+    const struct core_org *org = core_org_get(m, org_id);
+    if (!org || !org->refusal_mail || !proto_alert_is_refusal(a->kind, a->refused))
+        return false;
+    const struct core_user *u = core_user_get(m, org_id, user);
+    return u && (u->role == PROTO_ROLE_owner || u->role == PROTO_ROLE_admin);
+}

@@ -11,7 +11,7 @@ const struct core_operator_org *core_operator_org_setting(struct core_machine *m
 /* An older courier tells its setting only together with outages. */
 void core_operator_org_note(struct core_machine *m, const struct proto_outbox_lease *lease)
 {
-    if (core_machine_level(m) < PROTO_LEVEL_TROUBLE || (!lease->names_org && lease->outages.n == 0))
+    if (m->group.level < PROTO_LEVEL_TROUBLE || (!lease->names_org && lease->outages.n == 0))
         return;
     const struct core_operator_org *old = core_operator_org_setting(m);
     if (old != NULL && proto_str_eq(lease->operator_org, core_str(old->name, old->name_n)))
@@ -68,7 +68,7 @@ static const struct proto_uuid *sole_org(struct core_machine *m)
 
 static const struct proto_uuid *choose(struct core_machine *m, struct proto_str old_name)
 {
-    if (core_machine_level(m) < PROTO_LEVEL_TROUBLE) {
+    if (m->group.level < PROTO_LEVEL_TROUBLE) {
         const struct proto_uuid *named = named_org(m, old_name);
         return named != NULL ? named : org_numbered(m, 1);
     }

@@ -70,6 +70,19 @@ static bool may_mail(struct core_machine *m, const struct core_command *x)
            core_people_get(m, &x->org_id)->live_users > 0;
 }
 
+static bool describe(struct core_machine *m, const struct core_command *x,
+                     const struct core_budget_match *match, struct core_alert *a)
+{
+    if (!core_threshold_describe(m, x, match, a))
+        return false;
+    const struct proto_str name = core_budget_instance(match);
+    if (!match->counter && name.n > 0) { /* A name is stored only with its first counter. */
+        a->name_n = (uint8_t)name.n;
+        memcpy(a->name, name.p, name.n);
+    }
+    return true;
+}
+
 static bool is_mailed(struct core_machine *m, const struct core_key *k, const struct core_alert *a)
 {
     const struct core_mailed_refusal *mark = core_get(m, k);
@@ -77,15 +90,15 @@ static bool is_mailed(struct core_machine *m, const struct core_key *k, const st
            mark->step >= core_mail_step(a);
 }
 
-void core_mail_refusal(struct core_machine *m, struct core_command *x,
-                       const struct core_budget_match *match)
+static void mail_refusal(struct core_machine *m, struct core_command *x,
+                         const struct core_budget_match *match)
 {
     struct core_alert a;
     struct core_key k;
     /* Such a refusal ends with the running calls. */
     if (x->r->code == PROTO_BUDGET_IN_FLIGHT)
         return;
-    if (!may_mail(m, x) || !core_threshold_describe(m, x, match, &a))
+    if (!may_mail(m, x) || !describe(m, x, match, &a))
         return;
     /* Whoever starts a run chooses its budget, and sees the refusal. */
     if (core_run_key_of(m, &x->org_id, match->budget))
@@ -108,12 +121,34 @@ void core_mail_refusal(struct core_machine *m, struct core_command *x,
         core_alert_admins(m, &x->org_id, x->org, &a);
 }
 
+/* A `*` budget of models can have several counters in one call. */
+static bool has_refused(const struct core_budget_match *match, const struct proto_refused *r)
+{
+    return match->ref.budget == r->budget && match->of_others == r->of_others &&
+           (!r->of_others || r->scope != PROTO_SCOPE_model ||
+            proto_str_eq(core_budget_instance(match), r->instance));
+}
+
+void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,
+                              const struct core_budget_matches *matches)
+{
+    if (x->r->shape != PROTO_SHAPE_refused)
+        return;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        if (!has_refused(match, &x->r->body.refused))
+            continue;
+        mail_refusal(m, x, match);
+        if (match->counter)
+            core_threshold_refused(m, x, &match->ref, match->counter);
+    }
+}
+
 void core_mail_raise(struct core_machine *m, struct core_command *x,
                      const struct core_budget_match *match)
 {
     struct core_alert a;
-    if (match->budget->scope != PROTO_SCOPE_member || !may_mail(m, x) ||
-        !core_threshold_describe(m, x, match, &a))
+    if (match->budget->scope != PROTO_SCOPE_member || !may_mail(m, x) || !describe(m, x, match, &a))
         return;
     a.kind = PROTO_ALERT_raised;
     if (a.subject != x->who.user && core_user_live(m, &x->org_id, a.subject))

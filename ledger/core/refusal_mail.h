@@ -21,9 +21,9 @@ enum {
     CORE_REFUSAL_MAILS_OF_PROGRAMS = 50,
 };
 
-/* The budget of `match` has refused x. Mails that, if a mail is due. */
-void core_mail_refusal(struct core_machine *m, struct core_command *x,
-                       const struct core_budget_match *match);
+/* x is refused. If x->r names one of these budgets as the cause, people may be told (threshold.h). */
+void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,
+                              const struct core_budget_matches *matches);
 /* x has raised the limit of `match`. If that is another member's budget, mails the member. */
 void core_mail_raise(struct core_machine *m, struct core_command *x,
                      const struct core_budget_match *match);

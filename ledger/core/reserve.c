@@ -17,6 +17,7 @@
 #include "ledger/core/idempotency.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
+#include "ledger/core/refusal_mail.h"
 #include "ledger/core/refusing.h"
 #include "proto/message/tentative.h"
 #include "proto/openrouter_row.h"

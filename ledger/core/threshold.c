@@ -202,11 +202,6 @@ bool core_threshold_describe(struct core_machine *m, const struct core_command *
     if (!match->budget || !budget_of(m, &x->org_id, x->org, &match->ref, c, &b))
         return false;
     *a = as_mail(alert_of(m, &x->org_id, x->org, &b, &match->ref, c), false);
-    const struct proto_str name = core_budget_instance(match);
-    if (!match->counter && name.n > 0) { /* A name is stored only with its first counter. */
-        a->name_n = (uint8_t)name.n;
-        memcpy(a->name, name.p, name.n);
-    }
     return true;
 }
 
