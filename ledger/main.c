@@ -227,7 +227,7 @@ static const struct args_option seed_options[] = {{OPTION_CONFIG},
                                                   {0}};
 static const struct args_command seed_command = {
     .name = "seed",
-    .summary = "Fills this node's empty data directory from the other nodes.",
+    .summary = "Fills this node's empty data directory from the other nodes (snapshot transfer).",
     .run = cli_seed,
     .options = seed_options,
     .exits = command_exits,

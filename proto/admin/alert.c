@@ -39,9 +39,9 @@ static const struct admin_operation operations[] = {
          "'spent' is what was taken, and 'limit' the payment. 'subject' is the payment's number. "
          "For maker_left, 'subject' is the member who has left, and 'label' lists the shared keys "
          "that this member has made. For provider_failing and provider_healthy, 'name' is the "
-         "provider. For trouble and trouble_ended, 'label' and 'name' are the kind and subject of "
-         "a line in 'attention'. The kinds own_budget, refusal and raised go to no channel. They "
-         "are mailed to the member, the team's leads or the admins."},
+         "provider. For trouble and trouble_ended (cluster alerts), 'label' and 'name' are the "
+         "kind and subject of a line in 'attention'. The kinds own_budget, refusal and raised go "
+         "to no channel. They are mailed to the member, the team's leads or the admins."},
     {0}};
 
 const struct admin_noun admin_alert = {"alert", "Shows what people were told about spending.",

@@ -16,7 +16,8 @@ static const struct admin_field row[] = {
     {0}};
 
 static const struct admin_operation operations[] = {
-    {.summary = "Lists what needs attention: what is wrong, since when, and what to do.",
+    {.summary =
+         "Lists what needs attention (health warnings): what is wrong, since when, and what to do.",
      .query = PROTO_QUERY_attention,
      .row = row,
      .rows = "attention",

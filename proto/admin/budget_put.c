@@ -50,7 +50,7 @@ const struct admin_field admin_budget_put[] = {
     ADMIN(budget_put, "models", models, MODELS,
           "count only these models; * in a name stands for any text (default:\t*, all)"),
     ADMIN(budget_put, "forecast_alert", forecast_alert, SWITCH,
-          "tell once in a window when the forecast passes the limit (default:\tno)"),
+          "tell once in a window when the forecast exceeds the limit (default:\tno)"),
     ADMIN(budget_put, "team", team, TEAM,
           "with the scope member and the subject *: the default is for this team's members only"),
     ADMIN_UPDATE("if a budget has this label, or else this subject and window, change that one"),

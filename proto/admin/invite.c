@@ -17,7 +17,8 @@ const struct admin_field admin_invite_make[] = {
     ADMIN(invite_make, "expires_in", ttl_s, SPAN,
           "how long the link works (default:\tthe setting invite_days)",
           .max = PROTO_INVITE_DAYS_MAX * INT64_C(86400)),
-    ADMIN(invite_make, "mail", mail, SWITCH, "a courier mails the link", .preset = "yes"),
+    ADMIN(invite_make, "mail", mail, SWITCH, "a courier (notification sender) mails the link",
+          .preset = "yes"),
     ADMIN(invite_make, "keep", keep, FLAG, "do not replace a pending invitation of this address"),
     ADMIN_UPDATE("change a member's role, team and flags; keep a pending invitation that has them"),
     {0}};

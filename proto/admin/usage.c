@@ -182,7 +182,8 @@ static const struct admin_operation calls[] = {
 const struct admin_noun admin_calls = {"calls", NULL, calls};
 
 static const struct admin_operation facts[] = {
-    {.summary = "Lists single calls, the oldest first, to load them into a database.",
+    {.summary =
+         "Lists single calls (usage records), the oldest first, to load them into a database.",
      .query = PROTO_QUERY_facts,
      .fields = fact_fields,
      .complete = admin_period_complete,

@@ -103,7 +103,7 @@ test('F41_an_owner_pays_sets_auto_topup_and_mends_its_failure', async () => {
     await visit(page, 'Billing');
     await shows('Charging the card');
     shop.pass(2 * MINUTE);
-    await shows('would pass the monthly cap of $150.00');
+    await shows('would exceed the monthly cap of $150.00');
     assert.deepEqual([acme.charges(), await acme.dollars()], [[25, 100], 125]);
 });
 

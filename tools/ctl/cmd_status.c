@@ -337,7 +337,8 @@ static const struct args_option options[] = {
     {0}};
 const struct args_command cmd_status = {
     .name = "status",
-    .summary = "Shows what needs attention, the edges, the providers, and every ledger node.",
+    .summary = "Shows what needs attention (health warnings), the edges, the providers, and every "
+               "ledger node.",
     .run = status,
     .options = options,
     .notes =
@@ -356,8 +357,8 @@ const struct args_command cmd_status = {
         "usage_lag counts the entries that the node's usage store has yet to take; it takes them "
         "every 5 to 30 seconds. usage_gaps counts the times whose usage it lacks. Neither changes "
         "the state. A node that keeps no usage shows neither.\n\n"
-        "courier says whether alerts are delivered: ok, changing, none, gone, revoked, no_mail or "
-        "paused. It is a fault only if channels_unserved is above 0.\n\n"
+        "courier (the notification sender) says whether alerts are delivered: ok, changing, none, "
+        "gone, revoked, no_mail or paused. It is a fault only if channels_unserved is above 0.\n\n"
         "expiry, also in a node's note, names a certificate that ends within 30 days. It is no "
         "fault.\n\n"
         "history_first and history_since name the oldest entry in any node's log, and "

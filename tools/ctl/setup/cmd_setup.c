@@ -371,8 +371,9 @@ static const struct args_option options[] = {
      .help = "make a cluster of one from this backup, and the copied configuration if you have it"},
     {"uuid", "UUID", .help = "with --restore: keep all nodes, and give each the same new one",
      ARGS_UUID},
-    {"seed", .help = "copy the data from the other nodes, for a machine that has lost its own"},
-    {"survivor", .help = "the majority is lost: make a new cluster of this node alone"},
+    {"seed", .help = "snapshot transfer: copy the data from the other nodes, for a machine that "
+                     "has lost its own"},
+    {"survivor", .help = "recovery from quorum loss: make a new cluster of this node alone"},
     {"others-are-off-for-good",
      .help = "with --survivor: the other nodes will never run again; else budgets are spent twice"},
     {0}};

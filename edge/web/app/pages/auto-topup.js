@@ -75,7 +75,7 @@ export function topupBanner(topup, mayPay) {
         return tell('bad', `Auto-topup has failed, and charges no more.${why}`, 'pay once by hand and save that card, or try again after changing the card',
             button('Pay now', () => askToPay({ amount: topup.amount, saveCard: true })), changeCard(), tryAgain(topup));
     case 'capped':
-        return tell('warn', `Another auto-topup would pass the monthly cap of ${dollars(topup.cap_nanos)}. It waits until ${date(topup.month_until)}.`,
+        return tell('warn', `Another auto-topup would exceed the monthly cap of ${dollars(topup.cap_nanos)}. It waits until ${date(topup.month_until)}.`,
             'raise the cap, or add money by hand', button('Raise the cap', () => setUp(topup)));
     case 'halted':
         return tell('bad', 'Auto-topup has stopped, because a payment was refunded or disputed.', 'switch it on again',
