@@ -2,7 +2,7 @@
  * An answer on its way between two APIs is an ordered list of "items": texts, thoughts and calls.
  * The "reader" of the provider's API adds to the list, and the "shape" of the client's API writes it.
  *
- *   chat       reader.c          ─┐           ┌─►  chunks.c        chat
+ *   chat       read_chat.c       ─┐           ┌─►  write_chat.c    chat
  *   messages   answer.c          ─┼─ items.c ─┼─►  as_messages.c   messages
  *   responses  response_answer.c ─┘           └─►  as_responses.c  responses
  *
@@ -127,7 +127,7 @@ void items_end(struct edge_translator *t);
 void items_keep(struct edge_translator *t, struct base_buf *b, struct proto_str text);
 void items_free(struct edge_translator *t);
 
-/* ---- reader.c: for the readers of all APIs ---- */
+/* ---- read_chat.c: for the readers of all APIs ---- */
 
 /* Ends a stream with an error. */
 void items_fail(struct edge_translator *t, const struct failure *f);
