@@ -3,7 +3,7 @@
  */
 #include "edge/base/billing_config.h"
 
-#include "edge/cloud/pass.h"
+#include "edge/cloud/secret.h"
 #include "edge/courier/secrets.h"
 #include "edge/oidc/oidc.h"
 #include "edge/service/section.h"

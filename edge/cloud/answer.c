@@ -74,17 +74,17 @@ static bool read_end(yyjson_val *root, int64_t asked_ms, int64_t *ends_ms)
     return *ends_ms > asked_ms;
 }
 
-static void check_end(yyjson_val *root, int64_t asked_ms, struct cloud_pass *pass,
+static void check_end(yyjson_val *root, int64_t asked_ms, struct cloud_secret *secret,
                       struct cloud_fault *fault)
 {
-    if (read_end(root, asked_ms, &pass->ends_ms))
+    if (read_end(root, asked_ms, &secret->ends_ms))
         return;
     cloud_fail(fault, CLOUD_NO_TOKEN, "the token server's token has no end in the future");
-    fault->is_stale = cloud_pass_has_ended(pass, asked_ms);
+    fault->is_stale = cloud_secret_has_ended(secret, asked_ms);
 }
 
 bool cloud_answer_read(bool of_aws, int status, struct proto_str body, int64_t asked_ms,
-                       struct cloud_pass *out, struct cloud_fault *fault)
+                       struct cloud_secret *out, struct cloud_fault *fault)
 {
     yyjson_doc *doc = cloud_json_read(body);
     yyjson_val *root = yyjson_doc_get_root(doc);

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_EDGE_CLOUD_ANSWER_H
 #define HOLDFAST_EDGE_CLOUD_ANSWER_H
 
-#include "edge/cloud/pass.h"
+#include "edge/cloud/secret.h"
 
 enum { CLOUD_LIFE_MAX_S = 86400 }; /* A token's lifetime is capped at this many seconds. */
 
@@ -22,7 +22,7 @@ struct cloud_fault {
         CLOUD_NOT_IMPERSONATED,
         CLOUD_NO_TOKEN,
     } cause;
-    bool is_stale;  /* The response has a pass, whose only fault is that it has expired. */
+    bool is_stale;  /* The response has a secret, whose only fault is that it has expired. */
     bool of_tls;    /* The certificate of the token server, or of the proxy, was not accepted. */
     char text[192]; /* This message contains no secret. */
 };
@@ -32,8 +32,8 @@ __attribute__((format(printf, 3, 4))) void cloud_fail(struct cloud_fault *f, enu
 
 /* Parses the response to a request that was sent at the wall-clock time asked_ms. Returns true
  * with an unexpired token (if of_aws: AWS keys) in *out, or false with the cause in *fault.
- * If fault->is_stale is set, *out has the expired pass. */
+ * If fault->is_stale is set, *out has the expired secret. */
 bool cloud_answer_read(bool of_aws, int status, struct proto_str body, int64_t asked_ms,
-                       struct cloud_pass *out, struct cloud_fault *fault);
+                       struct cloud_secret *out, struct cloud_fault *fault);
 
 #endif

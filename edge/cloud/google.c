@@ -3,7 +3,7 @@
  */
 #include "edge/cloud/google.h"
 
-#include "edge/cloud/pass.h"
+#include "edge/cloud/secret.h"
 #include "edge/fetch/encode.h"
 #include "proto/text/printed.h"
 

@@ -53,13 +53,13 @@ static struct aws_texts texts_of_sts(struct proto_str xml)
 }
 
 const char *cloud_keys_of_aws(struct proto_str text, yyjson_doc *doc, const char *profile,
-                              struct cloud_pass *out)
+                              struct cloud_secret *out)
 {
     const struct aws_texts t = doc != NULL       ? texts_of_json(yyjson_doc_get_root(doc))
                                : profile != NULL ? texts_of_profile(text, profile)
                                                  : texts_of_sts(text);
     if (!cloud_word(out->key_id, sizeof out->key_id, t.key_id) ||
-        !cloud_word(out->secret, sizeof out->secret, t.secret))
+        !cloud_word(out->secret_key, sizeof out->secret_key, t.secret))
         return "expected aws_access_key_id and aws_secret_access_key in the section of "
                "aws_profile, or JSON with AccessKeyId and SecretAccessKey";
     if (t.token.n > 0 && !cloud_word(out->token, sizeof out->token, t.token))
@@ -72,7 +72,7 @@ const char *cloud_keys_of_aws(struct proto_str text, yyjson_doc *doc, const char
 /* ---- a token ---- */
 
 static const char *read_token(const struct cloud_source *s, const char *text, yyjson_doc *doc,
-                              struct cloud_pass *out)
+                              struct cloud_secret *out)
 {
     char why[BASE_TYPED_WHY];
     if (s->part != NULL)
@@ -89,7 +89,7 @@ static const char *read_token(const struct cloud_source *s, const char *text, yy
 _Static_assert(CLOUD_TOKEN_MAX == 8192, "the errors name the limit");
 
 const char *cloud_keys_of_text(const struct cloud_source *s, const char *text,
-                               struct cloud_pass *out)
+                               struct cloud_secret *out)
 {
     yyjson_doc *doc = cloud_json_read(proto_str_of(text));
     memset(out, 0, sizeof *out);
@@ -100,7 +100,8 @@ const char *cloud_keys_of_text(const struct cloud_source *s, const char *text,
     return fault;
 }
 
-bool cloud_keys_read(const struct cloud_source *s, struct cloud_pass *out, char why[BASE_TYPED_WHY])
+bool cloud_keys_read(const struct cloud_source *s, struct cloud_secret *out,
+                     char why[BASE_TYPED_WHY])
 {
     struct stat file;
     const char *fault = "it is no regular file"; /* a pipe would block */

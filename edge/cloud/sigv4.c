@@ -163,7 +163,7 @@ static void mac(struct proto_hash *out, const void *key, size_t n, const char *t
     sodium_memzero(&h, sizeof h);
 }
 
-static bool authorize(const struct cloud_source *s, const struct cloud_pass *keys,
+static bool authorize(const struct cloud_source *s, const struct cloud_secret *keys,
                       const char *stamp, const struct proto_hash *request, const char *names,
                       struct cloud_signature *out)
 {
@@ -173,7 +173,7 @@ static bool authorize(const struct cloud_source *s, const struct cloud_pass *key
     (void)snprintf(scope, sizeof scope, "%s/%s/%s/aws4_request", day, s->region, s->service);
     (void)snprintf(text, sizeof text, ALGORITHM "\n%s\n%s\n%s", stamp, scope,
                    proto_hash_print(request, hex));
-    (void)snprintf(secret, sizeof secret, "AWS4%s", keys->secret);
+    (void)snprintf(secret, sizeof secret, "AWS4%s", keys->secret_key);
     mac(&key, secret, strlen(secret), day);
     sodium_memzero(secret, sizeof secret);
     const char *const steps[] = {s->region, s->service, "aws4_request", text};
@@ -199,7 +199,7 @@ static const char *hash_of_body(const struct fetch_request *r, char hex[PROTO_HA
 }
 
 /* Returns how many there are. */
-static size_t write_own_fields(const struct cloud_pass *keys, const char *stamp, const char *body,
+static size_t write_own_fields(const struct cloud_secret *keys, const char *stamp, const char *body,
                                struct cloud_signature *out)
 {
     (void)snprintf(out->date, sizeof out->date, "X-Amz-Date: %s", stamp);
@@ -212,7 +212,7 @@ static size_t write_own_fields(const struct cloud_pass *keys, const char *stamp,
     return out->fields[2] != NULL ? 3 : 2;
 }
 
-bool cloud_sigv4(const struct cloud_source *s, const struct cloud_pass *keys,
+bool cloud_sigv4(const struct cloud_source *s, const struct cloud_secret *keys,
                  const struct fetch_request *r, int64_t now_s, struct cloud_signature *out)
 {
     char url[FETCH_URL_MAX], host[HOST_BYTES], stamp[STAMP_BYTES], hex[PROTO_HASH_TEXT];

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_EDGE_CLOUD_SIGV4_H
 #define HOLDFAST_EDGE_CLOUD_SIGV4_H
 
-#include "edge/cloud/pass.h"
+#include "edge/cloud/secret.h"
 #include "edge/cloud/source.h"
 #include "edge/fetch/fetch.h"
 
@@ -20,7 +20,7 @@ struct cloud_signature {
 
 /* Signs the request `r`. Returns false if its URL or headers are too long, or if it has too many
  * query parameters. */
-bool cloud_sigv4(const struct cloud_source *s, const struct cloud_pass *keys,
+bool cloud_sigv4(const struct cloud_source *s, const struct cloud_secret *keys,
                  const struct fetch_request *r, int64_t now_s, struct cloud_signature *out);
 
 #endif

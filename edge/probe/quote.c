@@ -34,13 +34,13 @@ static size_t run_of_field(struct proto_str text, size_t at, const char *field)
     return blank != NULL ? run_of(text, at, blank + 1, strlen(blank + 1)) : 0;
 }
 
-static size_t run_of_pass(struct proto_str text, size_t at, struct edge_credential *credential)
+static size_t run_of_token(struct proto_str text, size_t at, struct edge_credential *credential)
 {
-    struct cloud_pass pass;
-    if (credential == NULL || !edge_credential_get(credential, &pass))
+    struct cloud_secret secret;
+    if (credential == NULL || !edge_credential_get(credential, &secret))
         return 0;
-    const size_t n = run_of(text, at, pass.token, strlen(pass.token));
-    sodium_memzero(&pass, sizeof pass);
+    const size_t n = run_of(text, at, secret.token, strlen(secret.token));
+    sodium_memzero(&secret, sizeof secret);
     return n;
 }
 
@@ -50,7 +50,7 @@ static size_t secret_at(const struct edge_provider *provider, struct proto_str t
     const struct fetch_proxy *proxy = fetch_server_proxy(&provider->server);
     const char *password = proxy != NULL ? proxy->password : NULL;
     size_t n = run_of_field(text, at, provider->server.credential);
-    n = MAX(n, run_of_pass(text, at, provider->credential));
+    n = MAX(n, run_of_token(text, at, provider->credential));
     for (unsigned i = 0; i < extras->n_fields; i++)
         n = MAX(n, run_of_field(text, at, extras->fields[i]));
     for (const char *value = extras->query;

@@ -54,26 +54,26 @@ bool edge_credential_in(struct edge_credential *c, const char *bytes, size_t n)
 
 /* ---- writing ---- */
 
-static bool is_same_pass(const struct cloud_pass *a, const struct cloud_pass *b)
+static bool is_same_secret(const struct cloud_secret *a, const struct cloud_secret *b)
 {
     return a->ends_ms == b->ends_ms && strcmp(a->token, b->token) == 0 &&
-           strcmp(a->key_id, b->key_id) == 0 && strcmp(a->secret, b->secret) == 0;
+           strcmp(a->key_id, b->key_id) == 0 && strcmp(a->secret_key, b->secret_key) == 0;
 }
 
-bool edge_credential_put(struct edge_credential *c, const struct cloud_pass *pass)
+bool edge_credential_put(struct edge_credential *c, const struct cloud_secret *secret)
 {
     struct edge_credential_state *s = &c->state;
-    const int64_t life_ms = MAX(pass->ends_ms - base_wall_us() / 1000, 0);
+    const int64_t life_ms = MAX(secret->ends_ms - base_wall_us() / 1000, 0);
     pthread_rwlock_wrlock(&c->lock);
-    const bool is_new = !s->has_pass || !is_same_pass(&c->pass, pass);
+    const bool is_new = !s->has_secret || !is_same_secret(&c->secret, secret);
     s->fault = (struct cloud_fault){0};
-    /* A metadata server repeats its cached pass. The next renewal then counts from this answer. */
+    /* A metadata server repeats its cached secret. The next renewal counts from this answer. */
     if (is_new || c->source.url != NULL) {
-        c->pass = *pass;
-        remember(c, pass->token);
-        s->has_pass = true;
+        c->secret = *secret;
+        remember(c, secret->token);
+        s->has_secret = true;
         s->got_ms = base_mono_ms();
-        s->ends_ms = pass->ends_ms != 0 ? s->got_ms + (uint64_t)life_ms : UINT64_MAX;
+        s->ends_ms = secret->ends_ms != 0 ? s->got_ms + (uint64_t)life_ms : UINT64_MAX;
         s->renewals++;
     }
     pthread_rwlock_unlock(&c->lock);
@@ -103,24 +103,24 @@ bool edge_credential_is_pending(struct edge_credential *c)
     if (c == NULL)
         return false;
     const struct edge_credential_state s = edge_credential_state(c);
-    return !s.has_pass && s.fault.cause == CLOUD_FINE;
+    return !s.has_secret && s.fault.cause == CLOUD_FINE;
 }
 
 bool edge_credential_lasts(struct edge_credential *c)
 {
     const struct edge_credential_state s = edge_credential_state(c);
     const uint64_t margin_ms = MIN((s.ends_ms - s.got_ms) / 10, EDGE_TOKEN_MARGIN_MS);
-    return s.has_pass &&
+    return s.has_secret &&
            (base_mono_ms() + margin_ms < s.ends_ms || cloud_source_outlasts_end(&c->source));
 }
 
-bool edge_credential_get(struct edge_credential *c, struct cloud_pass *out)
+bool edge_credential_get(struct edge_credential *c, struct cloud_secret *out)
 {
     pthread_rwlock_rdlock(&c->lock);
-    const bool valid = c->state.has_pass &&
+    const bool valid = c->state.has_secret &&
                        (base_mono_ms() < c->state.ends_ms || cloud_source_outlasts_end(&c->source));
     if (valid)
-        *out = c->pass;
+        *out = c->secret;
     pthread_rwlock_unlock(&c->lock);
     return valid;
 }
@@ -142,8 +142,8 @@ struct edge_credential *edge_credential_new(const char *provider)
 void edge_credential_inherit(struct edge_credential *c, struct edge_credential *before)
 {
     pthread_rwlock_rdlock(&before->lock);
-    if (!c->state.has_pass && cloud_source_same(&c->source, &before->source)) {
-        c->pass = before->pass;
+    if (!c->state.has_secret && cloud_source_same(&c->source, &before->source)) {
+        c->secret = before->secret;
         c->state = before->state;
         c->state.fault = (struct cloud_fault){0}; /* the reload may have mended it */
         c->refused_ms = before->refused_ms;
@@ -152,7 +152,7 @@ void edge_credential_inherit(struct edge_credential *c, struct edge_credential *
     c->state.failures = before->state.failures;
     memcpy(c->parts, before->parts, sizeof c->parts);
     pthread_rwlock_unlock(&before->lock);
-    remember(c, c->pass.token);
+    remember(c, c->secret.token);
 }
 
 void edge_credential_release(struct edge_credential *c)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Holds a provider credential that changes over time, unlike a fixed API key. The credential has a
- * source, such as an OAuth token server or a file. It also has a "pass", which is the latest secret
- * from that source: an access token, or AWS keys. The renewer thread (renewer.h) updates the pass.
- * Any thread may read the pass, and never has to wait for a renewal.
+ * source, such as an OAuth token server or a file. It also has the latest secret from that source:
+ * an access token, or AWS keys. The renewer thread (renewer.h) updates the secret.
+ * Any thread may read the secret, and never has to wait for a renewal.
  *
  * A credential is reference-counted. The provider's struct and the renewer each hold a reference. A
  * configuration reload creates a new credential, which takes over the state of the old one
@@ -32,8 +32,8 @@ enum {
 };
 
 struct edge_credential_state {
-    bool has_pass;
-    /* These tell when the pass was received and when it expires. ends_ms is UINT64_MAX if the
+    bool has_secret;
+    /* These tell when the secret was received and when it expires. ends_ms is UINT64_MAX if the
      * expiry is unknown. */
     uint64_t got_ms, ends_ms;
     struct cloud_fault fault; /* This tells why the last renewal failed, if it did. */
@@ -54,7 +54,7 @@ struct edge_credential {
     /* Only credential.c uses the remaining fields. */
     pthread_rwlock_t lock;
     struct edge_credential_state state;
-    struct cloud_pass pass;
+    struct cloud_secret secret;
     /* The edge searches responses for these parts of the latest tokens (edge_key_part), to detect a
      * leak. The newest token comes first. */
     char parts[EDGE_TOKENS_KEPT][EDGE_KEY_PART_MAX + 1];
@@ -64,24 +64,24 @@ struct edge_credential {
 struct edge_credential *edge_credential_new(const char *provider);
 void edge_credential_release(struct edge_credential *c); /* Drops one reference. `c` may be NULL. */
 /* Lets `c` take over from `before`, the credential that a reload replaces. Copies the counts of
- * renewals and failures. Also copies the pass, if `c` has no pass yet and both credentials have the
- * same source. Call this before other threads can see `c`. */
+ * renewals and failures. Also copies the secret, if `c` has no secret yet and both credentials have
+ * the same source. Call this before other threads can see `c`. */
 void edge_credential_inherit(struct edge_credential *c, struct edge_credential *before);
 
-/* Records a successful renewal, and stores its pass. Returns whether that pass differs from the
+/* Records a successful renewal, and stores its secret. Returns whether that secret differs from the
  * previous one. */
-bool edge_credential_put(struct edge_credential *c, const struct cloud_pass *pass);
-/* Records a failed renewal. The previous pass is kept. */
+bool edge_credential_put(struct edge_credential *c, const struct cloud_secret *secret);
+/* Records a failed renewal. The previous secret is kept. */
 void edge_credential_fail(struct edge_credential *c, const struct cloud_fault *fault);
 
 struct edge_credential_state edge_credential_state(struct edge_credential *c);
-/* Returns whether the first attempt to get a pass is still running. `c` may be NULL. */
+/* Returns whether the first attempt to get a secret is still running. `c` may be NULL. */
 bool edge_credential_is_pending(struct edge_credential *c);
-/* Returns whether there is a pass that stays valid long enough to send a call. */
+/* Returns whether there is a secret that stays valid long enough to send a call. */
 bool edge_credential_lasts(struct edge_credential *c);
-/* Copies the current pass to *out. Returns false if there is none, or if it has expired (but see
+/* Copies the current secret to *out. Returns false if there is none, or if it has expired (but see
  * cloud_source_outlasts_end). */
-bool edge_credential_get(struct edge_credential *c, struct cloud_pass *out);
+bool edge_credential_get(struct edge_credential *c, struct cloud_secret *out);
 
 /* Returns the part of an API key or token that the edge searches for in responses, to detect a
  * leak. That part is the longest run of characters that JSON, HTML and URL escaping leave

@@ -30,11 +30,11 @@ static void fail(struct edge_renewal *r, const struct cloud_fault *fault)
     r->tried_ms = base_mono_ms();
 }
 
-static void succeed(struct edge_renewal *r, const struct cloud_pass *pass)
+static void succeed(struct edge_renewal *r, const struct cloud_secret *secret)
 {
     struct edge_credential *c = r->credential;
     const bool had_failed = edge_credential_state(c).fault.cause != CLOUD_FINE;
-    if (edge_credential_put(c, pass) || had_failed)
+    if (edge_credential_put(c, secret) || had_failed)
         base_log(BASE_LOG_INFO, "token_renewed", BASE_S("provider", c->provider), NULL);
     if (had_failed)
         r->pause_ms = EDGE_RENEWAL_PAUSE_MS;
@@ -44,13 +44,13 @@ static void succeed(struct edge_renewal *r, const struct cloud_pass *pass)
 /* ---- a file ---- */
 
 /* False: the try has failed. */
-static bool read_file(struct edge_renewal *r, struct cloud_pass *pass)
+static bool read_file(struct edge_renewal *r, struct cloud_secret *secret)
 {
     struct cloud_fault fault = {0};
     char why[BASE_TYPED_WHY];
-    if (!cloud_keys_read(&r->credential->source, pass, why))
+    if (!cloud_keys_read(&r->credential->source, secret, why))
         cloud_fail(&fault, CLOUD_BAD_FILE, "its file cannot be used: %s", why);
-    else if (cloud_pass_has_ended(pass, base_wall_us() / 1000))
+    else if (cloud_secret_has_ended(secret, base_wall_us() / 1000))
         cloud_fail(&fault, CLOUD_EXPIRED_KEYS, "the keys in its file have expired");
     else
         return true;
@@ -107,7 +107,7 @@ static void ask_metadata(struct edge_renewal *r, const char *subject)
         .fields = {"X-aws-ec2-metadata-token-ttl-seconds: 21600", "Content-Length: 0"}};
     const struct cloud_source *s = &r->credential->source;
     (void)snprintf(r->body, sizeof r->body, "Authorization: %s", subject);
-    r->step = s->identity == CLOUD_AWS_INSTANCE ? EDGE_ASKS_SESSION : EDGE_ASKS_PASS;
+    r->step = s->identity == CLOUD_AWS_INSTANCE ? EDGE_ASKS_SESSION : EDGE_ASKS_SECRET;
     if (r->step == EDGE_ASKS_SESSION)
         start(r, s->url, for_session);
     else
@@ -125,7 +125,7 @@ static void ask_instance(struct edge_renewal *r, const char *word)
                        EDGE_IMDS_WORD_MAX, word);
     else
         fetch_put_escaped(&t, proto_str_of(word), "+=,@");
-    r->step = r->step == EDGE_ASKS_SESSION ? EDGE_ASKS_ROLE : EDGE_ASKS_PASS;
+    r->step = r->step == EDGE_ASKS_SESSION ? EDGE_ASKS_ROLE : EDGE_ASKS_SECRET;
     get(r, path, r->session);
 }
 
@@ -155,14 +155,14 @@ static void impersonate(struct edge_renewal *r, const char *token)
 }
 
 static void read_answer(const struct edge_renewal *r, struct fetch_call *call,
-                        struct cloud_pass *pass, struct cloud_fault *fault)
+                        struct cloud_secret *secret, struct cloud_fault *fault)
 {
     struct proto_str body = {base_buf_at(&call->in), (uint32_t)base_buf_len(&call->in)};
     const bool of_aws = r->credential->source.kind == CLOUD_AWS;
-    if (call->status != 200 || r->step == EDGE_ASKS_PASS)
-        (void)cloud_answer_read(of_aws, call->status, body, r->asked_ms, pass, fault);
+    if (call->status != 200 || r->step == EDGE_ASKS_SECRET)
+        (void)cloud_answer_read(of_aws, call->status, body, r->asked_ms, secret, fault);
     else if (body.n == 0 ||
-             !cloud_word(pass->token, EDGE_IMDS_WORD_MAX + 1, proto_plain_item(&body, "\n")))
+             !cloud_word(secret->token, EDGE_IMDS_WORD_MAX + 1, proto_plain_item(&body, "\n")))
         cloud_fail(fault, CLOUD_NO_TOKEN,
                    "the token server's answer has no %s of 1 to %d visible ASCII characters",
                    r->step == EDGE_ASKS_ROLE ? "role" : "session token", EDGE_IMDS_WORD_MAX);
@@ -174,12 +174,12 @@ static void on_fetched(void *arg, struct fetch_call *call)
     const char *impersonation_url = r->credential->source.impersonation_url;
     const bool is_second = r->server.base_url == impersonation_url;
     struct cloud_fault fault = {0};
-    struct cloud_pass pass;
+    struct cloud_secret secret;
     if (call->too_large)
         cloud_fail(&fault, CLOUD_NO_TOKEN, "the token server's answer has more than %d bytes",
                    CLOUD_TEXT_MAX);
     else if (call->end == FETCH_COMPLETE)
-        read_answer(r, call, &pass, &fault);
+        read_answer(r, call, &secret, &fault);
     else
         cloud_fail(&fault, CLOUD_UNREACHABLE, "the token server failed: %s", call->why);
     fault.of_tls = fetch_blames_certificate(call->fault);
@@ -190,13 +190,13 @@ static void on_fetched(void *arg, struct fetch_call *call)
         fault.cause = CLOUD_NOT_IMPERSONATED;
     if (fault.cause != CLOUD_FINE)
         fail(r, &fault);
-    else if (r->step != EDGE_ASKS_PASS)
-        ask_instance(r, pass.token);
+    else if (r->step != EDGE_ASKS_SECRET)
+        ask_instance(r, secret.token);
     else if (impersonation_url != NULL && !is_second)
-        impersonate(r, pass.token);
+        impersonate(r, secret.token);
     else
-        succeed(r, &pass);
-    sodium_memzero(&pass, sizeof pass);
+        succeed(r, &secret);
+    sodium_memzero(&secret, sizeof secret);
 }
 
 /* ---- when ---- */
@@ -205,14 +205,14 @@ static void on_fetched(void *arg, struct fetch_call *call)
 static bool wants_token(struct edge_renewal *r, uint64_t now_ms)
 {
     const struct edge_credential_state s = edge_credential_state(r->credential);
-    const bool refused = s.has_pass && r->credential->refused_ms >= s.got_ms;
-    const bool is_young = s.has_pass && now_ms < s.got_ms + (s.ends_ms - s.got_ms) / 2;
+    const bool refused = s.has_secret && r->credential->refused_ms >= s.got_ms;
+    const bool is_young = s.has_secret && now_ms < s.got_ms + (s.ends_ms - s.got_ms) / 2;
     if (is_young && !refused) {
         if (now_ms > r->tried_ms + EDGE_RENEWAL_PAUSE_MAX_MS)
             r->pause_ms = 0;
         return false;
     }
-    const bool came_stale = s.has_pass && s.ends_ms == s.got_ms;
+    const bool came_stale = s.has_secret && s.ends_ms == s.got_ms;
     const bool again = r->pause_ms > 0 && (refused || came_stale || s.fault.cause != CLOUD_FINE);
     r->pause_ms = again ? MIN(2 * r->pause_ms, EDGE_RENEWAL_PAUSE_MAX_MS) : EDGE_RENEWAL_PAUSE_MS;
     return true;
@@ -228,17 +228,17 @@ void edge_renewal_tick(struct edge_renewal *r, struct fetcher *fetcher)
         r->pause_ms = EDGE_RENEWAL_PAUSE_MS;
     else if (!wants_token(r, now_ms))
         return;
-    struct cloud_pass pass = {0};
+    struct cloud_secret secret = {0};
     r->fetcher = fetcher;
-    if (s->file == NULL || read_file(r, &pass)) {
+    if (s->file == NULL || read_file(r, &secret)) {
         if (cloud_source_asks_metadata(s))
-            ask_metadata(r, pass.token);
+            ask_metadata(r, secret.token);
         else if (s->url != NULL)
-            ask(r, pass.token);
+            ask(r, secret.token);
         else
-            succeed(r, &pass);
+            succeed(r, &secret);
     }
-    sodium_memzero(&pass, sizeof pass);
+    sodium_memzero(&secret, sizeof secret);
 }
 
 struct edge_renewal *edge_renewal_new(struct edge_credential *c)

@@ -31,7 +31,7 @@ struct edge_renewal {
     char body[CLOUD_GRANT_BYTES];
     /* The keys of an EC2 instance take three requests (IMDSv2). The last two carry the header
      * line in `session`. All other sources have only the last step. */
-    enum { EDGE_ASKS_PASS, EDGE_ASKS_SESSION, EDGE_ASKS_ROLE } step;
+    enum { EDGE_ASKS_SECRET, EDGE_ASKS_SESSION, EDGE_ASKS_ROLE } step;
     char session[EDGE_IMDS_WORD_MAX + 32];
 };
 

@@ -13,7 +13,7 @@
 
 /* What a request shows in place of a fixed key. */
 struct proof {
-    struct cloud_pass pass;
+    struct cloud_secret secret;
     union {
         struct cloud_signature signature;
         struct {
@@ -31,18 +31,18 @@ bool edge_provider_signs(const struct edge_provider *p)
 static int prove(const struct edge_provider *p, struct fetch_request *r, struct proof *proof)
 {
     const struct cloud_source *s = &p->credential->source;
-    if (!edge_credential_get(p->credential, &proof->pass))
+    if (!edge_credential_get(p->credential, &proof->secret))
         return -ENOKEY;
     if (edge_provider_signs(p)) {
         r->proof = proof->signature.fields;
-        return cloud_sigv4(s, &proof->pass, r, base_wall_us() / 1000000, &proof->signature)
+        return cloud_sigv4(s, &proof->secret, r, base_wall_us() / 1000000, &proof->signature)
                    ? 0
                    : -E2BIG;
     }
     const char *field = r->credential != NULL ? r->credential : p->key_field;
     const int before_key = (int)(strrchr(field, ' ') + 1 - field);
     (void)snprintf(proof->token.line, sizeof proof->token.line, "%.*s%s", before_key, field,
-                   proof->pass.token);
+                   proof->secret.token);
     proof->token.fields[0] = proof->token.line;
     proof->token.fields[1] = NULL;
     r->proof = proof->token.fields;

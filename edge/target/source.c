@@ -98,15 +98,15 @@ static int read_id(const struct reading *r, const char *key, const char *usual, 
     return keep(out, value);
 }
 
-/* Reads the source's file for the first time. Without a token server, that gives the pass. */
+/* Reads the source's file for the first time. Without a token server, it has the secret. */
 static int read_file(const struct reading *r, const char *key)
 {
     char why[BASE_TYPED_WHY];
-    struct cloud_pass pass;
-    const bool ok = cloud_keys_read(r->source, &pass, why);
-    if (ok && r->source->url == NULL && !cloud_pass_has_ended(&pass, base_wall_us() / 1000))
-        (void)edge_credential_put(r->credential, &pass);
-    sodium_memzero(&pass, sizeof pass);
+    struct cloud_secret secret;
+    const bool ok = cloud_keys_read(r->source, &secret, why);
+    if (ok && r->source->url == NULL && !cloud_secret_has_ended(&secret, base_wall_us() / 1000))
+        (void)edge_credential_put(r->credential, &secret);
+    sodium_memzero(&secret, sizeof secret);
     return ok ? 0 : REFUSE(r, key, "%s: %s", r->source->file, why);
 }
 
@@ -263,7 +263,7 @@ static int read_aws_scope(const struct reading *r)
 }
 
 /* Keys with a session token are temporary, so their secret must not sign ids. */
-static int read_aws_session(const struct reading *r, struct cloud_pass *keys)
+static int read_aws_session(const struct reading *r, struct cloud_secret *keys)
 {
     char *token = NULL;
     int rc = edge_secret_read(r->conf, r->section, "aws_session_token", &token, r->error);
@@ -281,13 +281,14 @@ static int read_aws_session(const struct reading *r, struct cloud_pass *keys)
 static int read_aws_lasting(const struct reading *r)
 {
     struct cloud_source *s = r->source;
-    struct cloud_pass keys = {0};
+    struct cloud_secret keys = {0};
     int rc = read_id(r, "aws_access_key_id", NULL, &s->client);
     if (rc == 0)
         rc = edge_secret_read(r->conf, r->section, "aws_secret_access_key", &s->secret, r->error);
     if (rc < 0)
         return rc;
-    if (s->secret == NULL || !cloud_word(keys.secret, sizeof keys.secret, proto_str_of(s->secret)))
+    if (s->secret == NULL ||
+        !cloud_word(keys.secret_key, sizeof keys.secret_key, proto_str_of(s->secret)))
         return REFUSE(r, "aws_secret_access_key_file",
                       "expected it, or aws_secret_access_key_env, with a key of 1 to %d visible "
                       "ASCII characters",

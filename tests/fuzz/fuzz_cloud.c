@@ -23,15 +23,15 @@ static bool is_word(const char *text)
 static void read_answer(uint8_t choice, struct proto_str body)
 {
     static const int statuses[] = {200, 200, 302, 400, 401, 403, 429, 503};
-    struct cloud_pass pass;
+    struct cloud_secret secret;
     struct cloud_fault fault;
     const int status = statuses[choice & 7];
     const bool of_aws = (choice & 8) != 0;
-    if (cloud_answer_read(of_aws, status, body, NOW_MS, &pass, &fault)) {
-        FUZZ_HOLDS(status == 200 && (of_aws ? pass.secret : pass.token)[0] != '\0');
-        FUZZ_HOLDS(is_word(pass.token) && is_word(pass.key_id) && is_word(pass.secret));
-        FUZZ_HOLDS(pass.ends_ms > NOW_MS &&
-                   pass.ends_ms - NOW_MS <= CLOUD_LIFE_MAX_S * INT64_C(1000));
+    if (cloud_answer_read(of_aws, status, body, NOW_MS, &secret, &fault)) {
+        FUZZ_HOLDS(status == 200 && (of_aws ? secret.secret_key : secret.token)[0] != '\0');
+        FUZZ_HOLDS(is_word(secret.token) && is_word(secret.key_id) && is_word(secret.secret_key));
+        FUZZ_HOLDS(secret.ends_ms > NOW_MS &&
+                   secret.ends_ms - NOW_MS <= CLOUD_LIFE_MAX_S * INT64_C(1000));
     } else {
         FUZZ_HOLDS(fault.cause != CLOUD_FINE && strncmp(fault.text, "the token server", 16) == 0);
         FUZZ_HOLDS(fault.text[strspn(fault.text, FETCH_UNRESERVED " ,'")] == '\0');
@@ -66,11 +66,11 @@ static void read_token(const char *text, char *member)
 {
     char word[] = "x";
     const struct cloud_source s = {CLOUD_ENTRA, .part = member, .client = word, .scope = word};
-    struct cloud_pass pass;
-    if (cloud_keys_of_text(&s, text, &pass) != NULL)
+    struct cloud_secret secret;
+    if (cloud_keys_of_text(&s, text, &secret) != NULL)
         return;
-    FUZZ_HOLDS(pass.token[0] != '\0' && is_word(pass.token));
-    write_form(&s, pass.token, 5);
+    FUZZ_HOLDS(secret.token[0] != '\0' && is_word(secret.token));
+    write_form(&s, secret.token, 5);
 }
 
 /* The text is also the request's path. */
@@ -81,10 +81,10 @@ static void read_aws(const char *text)
     const struct cloud_source s = {CLOUD_AWS, .part = profile, .region = word, .service = word};
     const struct fetch_server server = {.base_url = url};
     struct fetch_request r = {.server = &server, .path = text};
-    struct cloud_pass keys;
+    struct cloud_secret keys;
     if (cloud_keys_of_text(&s, text, &keys) == NULL)
-        FUZZ_HOLDS(keys.key_id[0] != '\0' && keys.secret[0] != '\0' && keys.ends_ms >= 0);
-    FUZZ_HOLDS(is_word(keys.key_id) && is_word(keys.secret) && is_word(keys.token));
+        FUZZ_HOLDS(keys.key_id[0] != '\0' && keys.secret_key[0] != '\0' && keys.ends_ms >= 0);
+    FUZZ_HOLDS(is_word(keys.key_id) && is_word(keys.secret_key) && is_word(keys.token));
     if (!cloud_sigv4(&s, &keys, &r, NOW_MS / 1000, &with_post))
         return;
     r.method = "GET";

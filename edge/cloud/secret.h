@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A pass is a temporary credential for a provider: a token, or AWS keys. This file also has the
- * helpers that the parsers of passes share. It does no I/O.
+ * Defines the secret that authenticates calls to a cloud provider: a token, or AWS keys. This file
+ * also has the helpers that the parsers of secrets share. It does no I/O.
  */
-#ifndef HOLDFAST_EDGE_CLOUD_PASS_H
-#define HOLDFAST_EDGE_CLOUD_PASS_H
+#ifndef HOLDFAST_EDGE_CLOUD_SECRET_H
+#define HOLDFAST_EDGE_CLOUD_SECRET_H
 
 #include "proto/types.h"
 
@@ -16,18 +16,18 @@ enum {
     CLOUD_TEXT_MAX = 65536,
 };
 
-/* The strings of a pass are printable ASCII, padded with NUL bytes. Wipe a pass after use. */
-struct cloud_pass {
+/* The strings of a secret are printable ASCII, padded with NUL bytes. Wipe a secret after use. */
+struct cloud_secret {
     /* `token` is the access token or API key. For AWS, it is the session token, or "" if there is
      * none. */
     char token[CLOUD_TOKEN_MAX + 1];
-    char key_id[CLOUD_AWS_KEY_MAX + 1], secret[CLOUD_AWS_KEY_MAX + 1];
-    int64_t ends_ms; /* The pass expires at this wall-clock time; 0 means unknown. */
+    char key_id[CLOUD_AWS_KEY_MAX + 1], secret_key[CLOUD_AWS_KEY_MAX + 1];
+    int64_t ends_ms; /* The secret expires at this wall-clock time; 0 means unknown. */
 };
 
-static inline bool cloud_pass_has_ended(const struct cloud_pass *pass, int64_t now_ms)
+static inline bool cloud_secret_has_ended(const struct cloud_secret *secret, int64_t now_ms)
 {
-    return pass->ends_ms != 0 && pass->ends_ms <= now_ms;
+    return secret->ends_ms != 0 && secret->ends_ms <= now_ms;
 }
 
 /* Copies `text` to `out` and returns true if `text` consists of 1 to cap - 1 printable ASCII

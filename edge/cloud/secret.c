@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/cloud/pass.h"
+#include "edge/cloud/secret.h"
 
 #include "proto/text/plain.h"
 
