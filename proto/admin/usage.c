@@ -24,7 +24,8 @@
 
 /* ---- sums ---- */
 static const struct admin_field usage_fields[] = {
-    ASK("by", by, NAMED, "a row for each of these; also two, as key,model", DIMENSIONS, .second = "and"),
+    ASK("by", by, NAMED, "a row for each of these; also two, as key,model", DIMENSIONS,
+        .second = "and"),
     ASK("and", also_by, NAMED, "and for each of these", DIMENSIONS),
     ASK("step", step, NAMED, "and for each such span of time", .words = "minute|hour|day|month",
         .name_of = proto_step_name),
