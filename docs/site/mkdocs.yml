@@ -91,6 +91,7 @@ nav:
       - operate/backup.md
       - operate/reload.md
       - operate/upgrade.md
+      - operate/upgrade-notes.md
       - operate/upgrade-early.md
       - operate/migrate.md
       - operate/security.md
