@@ -36,6 +36,7 @@ nav:
   - Providers: providers/routes.md
   - Reports: guides/reports.md
   - Troubleshooting: operate/troubleshooting.md
+  - Questions: start/questions.md
   - Background:
       - start/concepts.md
       - start/glossary.md
