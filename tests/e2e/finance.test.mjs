@@ -60,7 +60,7 @@ async function command(heading, nth = 0, edit = (line) => line) {
 }
 
 test('F70_will_we_pass_the_budget', async () => {
-    const { budgets } = await command('Will we pass the budget?');
+    const { budgets } = await command('Will we exceed the budget?');
     assert.deepEqual(budgets.map(({ scope, name }) => name || scope), ['org', 'research', 'Alder Health']);
     const [{ forecast, runs_out: runsOut, spent_nanos: soFar }] = budgets;
     assert.ok(Math.abs(forecast - 57) < 0.1, forecast);

@@ -48,7 +48,9 @@ test('F49_F90_each_member_gets_a_budget', async (t) => {
 
 test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
     const { m, paste } = await setUp(t);
-    m.key = field('api_key', await paste(...blocks('budgets').filter((block) => !/--scope member|--member/.test(block))));
+    const reset = blocks('budgets').find((block) => block.includes('budget delete'));
+    const examples = blocks('budgets').filter((block) => block !== reset && !/--scope member|--member/.test(block));
+    m.key = field('api_key', await paste(...examples));
     const { budgets } = await m.ctl('budget', 'list');
     assert.deepEqual(budgets.map((b) => [b.mode, b.scope, b.window, b.limit, b.soft_limit, b.raised]), [
         ['hard_block', 'org', 'monthly', '1000.00', '0.00', '0.00'],
@@ -68,6 +70,12 @@ test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
     assert.deepEqual(await call(), [200, null]);
     await m.ctl('budget', 'put', '--budget', '4', '--soft-limit', '0.000001');
     assert.deepEqual(await call(), [200, 'gpt-4o']);
+
+    const spent = async (label) => (await m.ctl('budget', 'show', '--budget', label)).spent_nanos;
+    assert.ok(await spent('research') > 0);
+    await paste(reset);
+    assert.equal(await spent('research'), 0);
+    assert.ok(await spent('monthly') > 0, 'a reset leaves other budgets alone');
 });
 
 test('F49_the_guides_on_limits_people_statements_and_selling', async (t) => {
