@@ -533,20 +533,9 @@ enum net_refusal net_conn_refusal(const struct net_conn *c)
     return c->refusal;
 }
 
-/* The name goes into commands that people copy, so it may have no character of the shell. */
 void net_conn_edge_name(const struct net_conn *c, char *out, size_t size)
 {
-    static const char domain[] = ".edge.holdfast";
-    static const char allowed[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
-    const char *name = c->session->common_name;
-    const size_t n = strlen(name);
-    out[0] = '\0';
-    if (n <= strlen(domain) || strspn(name, allowed) != n)
-        return;
-    const size_t own = n - strlen(domain);
-    if (strcmp(name + own, domain) == 0)
-        (void)snprintf(out, size, "%.*s", (int)own, name);
+    net_session_edge_name(c->session, out, size);
 }
 
 void net_conn_set_user(struct net_conn *c, void *user)

@@ -273,3 +273,19 @@ const char *net_session_cause(const struct net_session *s)
                                    : "TLS: these bytes are not TLS, or not a kind that we accept";
     }
 }
+
+/* The name goes into commands that people copy, so it may have no character of the shell. */
+void net_session_edge_name(const struct net_session *s, char *out, size_t size)
+{
+    static const char domain[] = ".edge.holdfast";
+    static const char allowed[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+    const char *name = s->common_name;
+    const size_t n = strlen(name);
+    out[0] = '\0';
+    if (n <= strlen(domain) || strspn(name, allowed) != n)
+        return;
+    const size_t own = n - strlen(domain);
+    if (strcmp(name + own, domain) == 0)
+        (void)snprintf(out, size, "%.*s", (int)own, name);
+}

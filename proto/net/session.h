@@ -46,4 +46,7 @@ bool net_session_revoked(struct net_session *s);
 /* Why the engine closed, or why the finished handshake is refused: static text. */
 const char *net_session_cause(const struct net_session *s);
 
+/* Implements net_conn_edge_name (client_cert.h). */
+void net_session_edge_name(const struct net_session *s, char *out, size_t size);
+
 #endif

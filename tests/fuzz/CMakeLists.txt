@@ -149,8 +149,9 @@ hf_fuzz_wrap(replies ledger_channel_new ledger_channel_point ledger_channel_conn
 hf_fuzz(certificate holdfast_net)
 hf_fuzz_wrap(certificate net_keyring_take net_keys_release net_revoked_has)
 
-add_library(fuzz_claims STATIC ${PROJECT_SOURCE_DIR}/ledger/server/claims.c)
-target_link_libraries(fuzz_claims PUBLIC holdfast_node holdfast_client)
-hf_fuzz(gossip fuzz_claims)
+add_library(fuzz_server STATIC ${PROJECT_SOURCE_DIR}/ledger/server/claims.c
+                               ${PROJECT_SOURCE_DIR}/ledger/server/retirement.c)
+target_link_libraries(fuzz_server PUBLIC holdfast_node holdfast_client)
+hf_fuzz(gossip fuzz_server)
 hf_fuzz_wrap(gossip net_conn_send net_keyring_take net_keys_release peers_has_process
-             peers_answered_ms)
+             peers_answered_ms peers_alive_us)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Any text as a provider's export. It is refused with a cause, or its rows are within the bill's
  * days and have no negative count. The same file given twice adds no row. The text is also
- * read as a downloaded page and judged, as a list of keys, and as a published outcome.
+ * read as a downloaded page and judged, as a list of keys, as a published outcome, and as an error
+ * response. The message of an error is printable, and never contains the reporting key.
  */
 #include "proto/base/typed.h"
 #include "tests/fuzz/fuzz.h"
@@ -60,6 +61,15 @@ static void read_reply(struct proto_str reply)
     bill_close(&b);
 }
 
+static void read_error(struct proto_str reply)
+{
+    char message[64];
+    bill_read_error(reply, "sk-admin-Zm1vLw7tPe52", message, sizeof message);
+    FUZZ_HOLDS(strstr(message, "Lw7tPe52") == NULL);
+    for (const char *p = message; *p; p++)
+        FUZZ_HOLDS(*p >= ' ' && *p <= '~');
+}
+
 static void read_outcome(const char *text)
 {
     char line[PROTO_REASON_MAX + 1], again[PROTO_REASON_MAX + 1];
@@ -75,7 +85,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     char why[BASE_TYPED_WHY];
     char *text = base_typed_value((const char *)data, size, NULL, why);
     FUZZ_HOLDS(!text || read_times(text, 1) == read_times(text, 2));
-    read_reply((struct proto_str){(const char *)data, (uint32_t)size});
+    const struct proto_str reply = {(const char *)data, (uint32_t)size};
+    read_reply(reply);
+    read_error(reply);
     read_outcome(text ? text : "");
     free(text);
     return 0;

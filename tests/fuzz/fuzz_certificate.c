@@ -11,6 +11,7 @@
 #include "tests/fuzz/fuzz.h"
 #include "tests/fuzz/wrap.h"
 
+#include <ctype.h>
 #include <sys/param.h>
 
 enum { AS_CLIENT = 1, REVOKED = 2, PIECE_SHIFT = 2 };
@@ -79,6 +80,16 @@ static struct net_session *check(const struct net_tls *tls, struct fuzz_source c
     return s;
 }
 
+static void check_edge_name(const struct net_session *s)
+{
+    char name[NET_COMMON_NAME_MAX + 1];
+    net_session_edge_name(s, name, sizeof name);
+    const size_t n = strlen(name);
+    FUZZ_HOLDS(n == 0 || strcmp(s->common_name + n, ".edge.holdfast") == 0);
+    for (size_t i = 0; i < n; i++)
+        FUZZ_HOLDS(isalnum((unsigned char)name[i]) || strchr("._-", name[i]) != NULL);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
     const struct net_tls_files files = {.ca_file = "", .cert_file = "", .keyring = (void *)&keys};
@@ -95,6 +106,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
         FUZZ_HOLDS(memchr(whole->common_name, '\0', sizeof whole->common_name) != NULL);
         FUZZ_HOLDS(strcmp(whole->common_name, cut->common_name) == 0);
         FUZZ_HOLDS(!(choices & REVOKED) || whole->refusal == NET_REFUSED_REVOKED);
+        check_edge_name(whole);
     }
     net_session_free(whole);
     net_session_free(cut);

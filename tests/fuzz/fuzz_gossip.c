@@ -54,6 +54,34 @@ WRAP(uint64_t, peers_answered_ms, struct peers *p, uint64_t id)
     return id == 2 ? INT64_MAX : 0;
 }
 
+WRAP(int64_t, peers_alive_us, struct peers *p, uint64_t id)
+{
+    return INT64_C(1767225600000000); /* 2026-01-01 */
+}
+
+/* The frame is node 2's answer, from another address than the roster has for node 2. */
+static void check_retirement(const uint8_t *data, size_t n)
+{
+    static const struct node_config config = {.cluster.uuid = {"the old cluster"}};
+    static struct server server;
+    const struct proto_uuid *cluster = &config.cluster.uuid;
+    const char *address = ours.row[1].claim.peer;
+    struct net_frame *f = net_frame_of(data, n);
+    server.node.config = &config;
+    server.node.view = (struct view){.self = 1, .peer = {{.id = 2}}, .n = 1};
+    server.retirement = (struct retirement){0};
+    server.gossip.known = gossip_new(cluster, NULL);
+    FUZZ_HOLDS(f != NULL && server.gossip.known != NULL);
+    gossip_merge(server.gossip.known, &ours);
+    (void)retirement_on_answer(&server, 2, "127.0.0.1:9", f);
+    if (retirement_is_pending(&server)) {
+        FUZZ_HOLDS(memmem(data, n, cluster->b, sizeof cluster->b) != NULL);
+        FUZZ_HOLDS(memmem(data, n, address, strlen(address)) != NULL);
+    }
+    gossip_free(server.gossip.known);
+    net_frame_free(f);
+}
+
 static void check_claims(const struct gossip_message *m)
 {
     static struct server server;
@@ -111,11 +139,13 @@ static void check_merge(const struct roster *from)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
     struct gossip_message m;
-    if (!gossip_decode(data, n, &m))
+    base_log_open("fuzz", BASE_LOG_ERROR);
+    if (!gossip_decode(data, n, &m)) {
+        check_retirement(data, n);
         return 0;
+    }
     struct net_frame *f = gossip_encode(&m);
     FUZZ_HOLDS(f && f->len <= n && memcmp(f->bytes, data, f->len) == 0);
-    base_log_open("fuzz", BASE_LOG_ERROR);
     check_exchange(&m, f);
     net_frame_free(f);
     check_claims(&m);

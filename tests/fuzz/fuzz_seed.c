@@ -86,7 +86,10 @@ static void question(const uint8_t *p, size_t n)
     uint8_t again[512];
     uint8_t *copy = fuzz_copy(p, n);
     struct proto_reader r = proto_reader_over(copy, n);
+    bool wants_digest;
+    const uint64_t asker = seed_server_asker(copy, n, &wants_digest);
     if (proto_seed_ask_get(&r, &q) && proto_get_end(&r)) {
+        FUZZ_HOLDS(asker == q.node);
         struct proto_writer w = proto_writer_over(again, sizeof again);
         proto_seed_ask_put(&w, &q);
         FUZZ_HOLDS(!w.full && w.n == n && memcmp(again, copy, n) == 0);

@@ -237,6 +237,9 @@ struct bill_entry {
 /* The same for one page of a list. It appends to `entries`, and uses only b->why. */
 bool bill_read_list(struct bill *b, const char *file, struct proto_str reply,
                     struct base_buf *entries, char cursor[BILL_CURSOR_MAX]);
+/* Copies the message of an error response as printable ASCII. Writes "" if there is no message, or
+ * if the message quotes a part of the key. */
+void bill_read_error(struct proto_str reply, const char *key, char *message, size_t size);
 
 /* ---- bill_csv.c ---- */
 /* Parses a value of --map, which assigns CSV columns to fields: "day=Date,cost=Amount (USD)". The

@@ -7,6 +7,9 @@
 #include "proto/text/each.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
+
+enum { KEY_PIECE = 8 }; /* A text with so many bytes of the key is not shown. */
 
 static struct proto_str text_of(yyjson_val *object, const char *name)
 {
@@ -77,4 +80,23 @@ bool bill_read_list(struct bill *b, const char *file, struct proto_str reply,
     }
     yyjson_doc_free(doc);
     return ok;
+}
+
+static bool quotes_key(const char *text, const char *key)
+{
+    const size_t n = strlen(key), piece = MIN(n, KEY_PIECE);
+    for (size_t i = 0; i + piece <= n; i++)
+        if (memmem(text, strlen(text), key + i, piece))
+            return true;
+    return false;
+}
+
+void bill_read_error(struct proto_str reply, const char *key, char *message, size_t size)
+{
+    yyjson_doc *doc = yyjson_read(reply.p, reply.n, 0);
+    const char *said = yyjson_get_str(yyjson_doc_ptr_get(doc, "/error/message"));
+    if (!said || quotes_key(said, key))
+        said = "";
+    bill_copy_text(message, size, proto_str_of(said));
+    yyjson_doc_free(doc);
 }

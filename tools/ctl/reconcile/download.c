@@ -8,12 +8,10 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 enum {
     HTTP_OK = 200,
     MESSAGE_SHOWN = 300, /* bytes of a provider's error */
-    KEY_PIECE = 8,       /* A text with so many bytes of the key is not shown. */
     ROWS_BYTES_MAX = 512 << 20,
 };
 
@@ -48,16 +46,13 @@ struct pages {
     struct base_buf *entries;
 };
 
-/* ---- errors ---- */
-
-static bool quotes_key(const char *text, const char *key)
+static struct proto_str reply_of(struct download *d)
 {
-    const size_t n = strlen(key), piece = MIN(n, KEY_PIECE);
-    for (size_t i = 0; i + piece <= n; i++)
-        if (memmem(text, strlen(text), key + i, piece))
-            return true;
-    return false;
+    struct base_buf *body = &d->request.response;
+    return (struct proto_str){base_buf_at(body), (uint32_t)base_buf_len(body)};
 }
+
+/* ---- errors ---- */
 
 __attribute__((format(printf, 3, 4))) static int fail(struct download *d, const char *code,
                                                       const char *format, ...)
@@ -70,13 +65,7 @@ __attribute__((format(printf, 3, 4))) static int fail(struct download *d, const 
 static int fail_with_message(struct download *d, const char *path, long status)
 {
     char message[MESSAGE_SHOWN];
-    yyjson_doc *doc =
-        yyjson_read(base_buf_at(&d->request.response), base_buf_len(&d->request.response), 0);
-    const char *said = yyjson_get_str(yyjson_doc_ptr_get(doc, "/error/message"));
-    if (!said || quotes_key(said, d->account->key))
-        said = "";
-    bill_copy_text(message, sizeof message, proto_str_of(said));
-    yyjson_doc_free(doc);
+    bill_read_error(reply_of(d), d->account->key, message, sizeof message);
     return fail(d, "download", "%s answers with the HTTP status %ld%s%s", path, status,
                 message[0] ? ": " : "", message);
 }
@@ -168,8 +157,7 @@ static int get_pages(struct download *d, struct pages *p)
         const int rv = get(d, p, cursor);
         if (rv != CTL_OK)
             return rv;
-        const struct proto_str reply = {base_buf_at(&d->request.response),
-                                        (uint32_t)base_buf_len(&d->request.response)};
+        const struct proto_str reply = reply_of(d);
         const bool ok = p->entries ? bill_read_list(&p->bill, p->path, reply, p->entries, cursor)
                                    : bill_read_page(&p->bill, p->path, reply, cursor);
         if (!ok)
