@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Bodies of the APIs. The first byte chooses between two things. A client's request is refused with
- * a cause, or read, bounded and edited; the edited body then reads as the same call with its output
- * bounded. On each route of routes.h, the provider and its token counter get JSON.
- * A provider's answer or event may say anything; the units are never negative.
+ * Fuzzes request and response bodies. The first byte selects the API, and whether the rest of the
+ * input is a client's request, or a provider's response or event.
+ *
+ * - A request is either refused with a cause, or parsed and edited for the provider.
+ * - The edited body parses as the same call, with a limit on its output tokens.
+ * - On each route of routes.h, the provider and its token counter get valid JSON.
+ * - No response or event gives negative usage.
  */
 #include "edge/cost/density.h"
 #include "edge/dialect/cloud.h"
@@ -32,13 +35,16 @@ static void forwarded(const struct edge_call *call, const struct edge_route *rou
     if (edge_call_read_like(&again, exact, base_buf_len(out), &like, &error)) {
         FUZZ_HOLDS(strcmp(again.model, edge_route_model(route, call->model)) == 0);
         FUZZ_HOLDS(again.choices == call->choices && again.stream == call->stream);
-        /* Of a client's two bounds, the larger one is held, and the provider may get the other. */
+        /* If a client sets both output limits, the hold covers the larger limit, but the provider
+         * may get the smaller limit. */
         const bool has_two = yyjson_obj_get(call->root, "max_tokens") != NULL &&
                              yyjson_obj_get(call->root, "max_completion_tokens") != NULL;
         const int64_t least = has_two ? 1 : max_output;
         FUZZ_HOLDS(!call->bounds_output ||
                    (again.max_output >= least && again.max_output <= max_output));
-    } else { /* The edit removes the signature of a stored item's id, and may add a field. */
+    } else {
+        /* An edited body may fail to parse for two reasons: a stored item's id has lost its
+         * signature, or an added field exceeds the limit on fields. */
         FUZZ_HOLDS(call->kept_item[0] != '\0' || strstr(error.message, "too many members") != NULL);
     }
     edge_call_close(&again);
@@ -206,10 +212,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
     if (n == 0)
         return 0;
-    /* The first three, or, with 0x10, the fifteen of newer APIs. */
+    /* Bit 0x10 selects among the 15 newer APIs instead of the first three APIs. */
     const struct edge_dialect *dialect =
         edge_dialects[data[0] & 0x10 ? 3 + (data[0] & 0xf) % 15 : data[0] % 3];
-    if (dialect->upload == EDGE_UPLOAD_RECORDING) /* fuzz_media.c has the forms. */
+    if (dialect->upload == EDGE_UPLOAD_RECORDING) /* fuzz_media.c covers multipart forms. */
         return 0;
     uint8_t *exact = fuzz_copy(data + 1, n - 1);
     lifted((char *)exact, n - 1);

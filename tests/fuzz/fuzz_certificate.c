@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The certificates that the other side of a connection in the cluster sends, each after its length.
- * The first byte chooses our side, the size of the pieces, and whether the key is revoked. The last
- * certificate is trusted, so that a changed one can pass without a signature.
+ * Fuzzes the check of a peer's certificate chain. The first byte selects whether we are the client,
+ * whether the peer's key is revoked, and the chunk size. DER certificates follow, each after a
+ * two-byte length. The last certificate is the trust anchor, so that a mutated certificate can be
+ * accepted without a valid signature.
  *
- * The verdict and the name do not depend on how the bytes are cut. A revoked key is always refused.
+ * - The result and the common name do not depend on the chunk size.
+ * - A revoked key is always refused.
+ * - An edge's name contains no character that is special to a shell.
  */
 #include "proto/net/keyring.h"
 #include "proto/net/revoked.h"

@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The state machine. The first line of the input is its feature level; any other text than a level
- * means the newest. The machine starts with the records of `furniture`. Each further line is
+ * Fuzzes the ledger's state machine, which starts with the records in `furniture`. The first line
+ * of the input is the feature level; an invalid level selects the newest. Each further line is
  *   a command or a query, as in message_json.h,
  *   an array of commands, which make one log entry,
- *   a number of seconds that pass, or
- *   a '!', after which the rest of the input is a log entry.
+ *   a number of seconds by which the clock advances, or
+ *   a '!', after which the rest of the input is a raw log entry.
  *
- * After each entry the accounts sum to 0, there is no drift, and no balance is negative. Every
- * result and row can be decoded. A second machine, which gets no queries and no trials, has the same
- * chain. A damaged entry is a final error, never a crash. FUZZ_TRACE=1 prints each result's code.
+ * - After each entry, the accounts sum to 0, there is no drift, and no balance is negative.
+ * - Every result and row can be decoded.
+ * - A second state machine, which gets no queries and no dry runs, has the same hash chain.
+ * - A damaged entry stops the state machine with an error, never with a crash.
+ *
+ * FUZZ_TRACE=1 prints each result's code.
  */
 #include "ledger/node/admission.h"
 #include "ledger/node/node_state.h"
@@ -115,8 +118,8 @@ static void draw_challenge(void *ctx UNUSED, void *p, size_t n)
     memcpy(p, &machine.ids.numbered[2], n);
 }
 
-/* The leader looks at a command before anybody has checked its credential. Here the command goes
- * into the log whatever the leader says. */
+/* Runs the leader's admission check, which reads commands before they are authenticated. The target
+ * applies the command even if this check refuses it. */
 static void check_admission(struct proto_str sealed)
 {
     static const struct node_config config = {

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Any reply of an outside detector. The first line is the reply, and each further line a text that
- * the detector was asked about. Presidio's ranges are whole characters within their text. A reply that
- * does not clear the texts refuses the call, with an error that is JSON.
+ * Fuzzes the responses of external detectors: Presidio and moderators. The first line of the input
+ * is the response. Each further line is a text that was sent to the detector.
+ *
+ * - Each range accepted from Presidio lies within its text, and splits no UTF-8 character.
+ * - Unless the response approves the texts, the call is refused with a valid JSON error.
  */
 #include "edge/dialect/unescape.h"
 #include "edge/guard/moderator.h"

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Requests to a whole edge (edge/rig.h), with a line "====" between two of them:
+ * Sends requests to a whole edge (edge/rig.h). A line "====" separates the requests:
  *
- *     POST /v1/chat/completions          With "web " before the method, it goes to the admin port.
+ *     POST /v1/chat/completions          "web " before the method selects the admin port.
  *     authorization: Bearer $KEY         `variables` lists the names that are replaced.
  *
  *     {"model":"tiny", ...}
  *
- * No connection ends without a response. No response has status 500, invalid JSON, or the
- * provider's key.
- * The ledger can decode every command. Every call ends, and leaves no connection and no body.
+ * - No connection ends without a response.
+ * - No response has status 500, invalid JSON, or the provider's key.
+ * - The ledger can decode every command.
+ * - Every call ends, and leaks neither a connection nor a body.
+ *
  * FUZZ_TRACE=1 prints the responses.
  */
 #include "edge/dialect/json.h"
@@ -23,13 +25,14 @@ static struct {
     char id[VALUE_MAX], item[VALUE_MAX], key[VALUE_MAX], token[VALUE_MAX], cookie[VALUE_MAX];
 } learnt;
 static char long_text[LONG_BYTES + 1];
-/* This text shows whether a message is cut inside a character. */
+/* Multi-byte characters reveal a message that is truncated inside a character. */
 static char wide_text[] = "€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€€";
 
 static const struct variable {
     const char *name;
     char *value;
-    const char *after; /* In a response, the value follows this text. NULL: it is not learnt. */
+    /* The text that precedes the value in a response. NULL: the value is not from a response. */
+    const char *after;
 } variables[] = {
     {"$KEY", rig.key, NULL},
     {"$ADMIN", rig.admin_token, NULL},
@@ -181,7 +184,8 @@ static void ask(struct proto_str text, bool knows_provider_key)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
     struct proto_str rest = {(const char *)data, (uint32_t)n};
-    /* libFuzzer sees the comparison with that key, and puts the key into its inputs. */
+    /* libFuzzer learns the provider's key from our comparisons, and may put it into a request. A
+     * response that echoes such a request is no leak. */
     const bool knows_provider_key = has(rest, RIG_PROVIDER_KEY);
     if (long_text[0] == '\0')
         memset(long_text, ' ', LONG_BYTES);

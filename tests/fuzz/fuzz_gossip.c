@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Messages of gossip, which are also the content of the file `roster`. A message that decodes has
- * one encoding. Merging its roster comes to rest, and leaves a usable list of nodes. A node judges
- * the claims in it and answers it, and a client takes it as an answer. Neither learns a revocation
- * without a signature.
+ * Fuzzes gossip messages, whose format the file `roster` shares. A node handles the message as a
+ * request, and a client handles it as a response. An input that is not gossip is handled as a
+ * notice of retirement (ledger/server/retirement.h).
+ *
+ * - A valid message has exactly one encoding.
+ * - Merging a roster leaves a usable list of nodes, and merging it again changes nothing.
+ * - Neither the node nor the client accepts an unsigned revocation.
+ * - A node retires only if the notice names its cluster and the sender's known address.
  */
 #include "tests/fuzz/fuzz.h"
 
@@ -19,7 +23,7 @@ static const struct roster ours = {.row = {{{1, 5, "127.0.0.1:1", "127.0.0.1:11"
                                            {{3, 5, "127.0.0.1:3", "127.0.0.1:13"}, 1, true}},
                                    .n = 3};
 
-/* Checks a message of our own, and frees it. */
+/* Checks and frees a message that the code under test has sent. */
 static void check_sent(struct net_frame *f)
 {
     struct gossip_message m;
@@ -96,7 +100,8 @@ static void check_claims(const struct gossip_message *m)
         .n = 2};
     if (!claims_believe_caller(&server, m) || m->process == 2)
         return;
-    struct roster merged = ours; /* A stranger moves no node without a commit. */
+    /* Gossip from an unknown process must not change the address of a node. */
+    struct roster merged = ours;
     (void)roster_merge(&merged, &m->roster);
     for (const struct roster_row *row = ours.row; row < ours.row + ours.n; row++) {
         const struct roster_claim *now = &roster_find(&merged, row->claim.id)->claim;
@@ -108,7 +113,7 @@ static void check_exchange(const struct gossip_message *m, const struct net_fram
 {
     struct net_revoked *revoked;
     struct gossip_link link;
-    struct net_conn *conn = (void *)&link; /* It is only compared. */
+    struct net_conn *conn = (void *)&link; /* This pointer is never dereferenced. */
     char error[256];
     FUZZ_HOLDS(net_revoked_open(&revoked, NULL, error) == 0);
     struct gossip *g = gossip_new(&m->cluster, revoked);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The header lines of any response, as libcurl hands them to a call. Each header that is kept can be
- * found by its lower-case name, and is trimmed. No header asks for an unbounded wait or a negative
- * cost.
+ * Fuzzes the header lines of a response, as libcurl passes them to our callback.
+ *
+ * - Each stored header can be found by its lower-case name, and its value is trimmed.
+ * - No header causes an unbounded retry delay or a negative cost.
  */
 #include "edge/fetch/fetch_state.h"
 #include "edge/target/breaker.h"
@@ -42,7 +43,7 @@ WRAP(int, fetch_connect_prepare, struct fetch_call *call)
 }
 /* NOLINTEND */
 
-/* Returns whether the call goes on. */
+/* Returns false if the callback aborts the transfer. */
 static bool pass_line(struct fetch_call *call, const char *p, size_t n)
 {
     if (n > strlen("HTTP/2 ") && memcmp(p, "HTTP/", strlen("HTTP/")) == 0)
@@ -69,7 +70,7 @@ static void check_header(const struct fetch_call *call, struct proto_str name,
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
-    static uv_loop_t loop; /* It only tells the time. */
+    static uv_loop_t loop; /* Only the clock of this loop is used. */
     static struct fetcher fetcher = {.loop = &loop};
     const struct edge_provider provider = provider_of("other");
     const struct fetch_request request = {.server = &provider.server, .method = "GET", .path = "/"};

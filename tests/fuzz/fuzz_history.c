@@ -84,7 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     struct history_facts facts;
     struct store_why why;
     struct peers peers = {.input = {data, n}};
-    /* In memory, the many calls of fsync cost nothing. */
+    /* The files go to /dev/shm if possible, where fsync takes no time. */
     (void)files_path(access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp", "hf-fuzz-XXXXXX", dir);
     FUZZ_HOLDS(mkdtemp(dir) != NULL);
     struct history_config config = {.data = dir,

@@ -13,10 +13,10 @@ enum { BODY_MAX = 4096, STREAMED_MAX = 3 * HTTP_BODY_PIECE, HEAD_MAX = 2048, CUT
 
 enum flag {
     HALF_CLOSE = 1,
-    HOLD = 2,   /* The handler holds the body, and asks for it later. */
-    STREAM = 4, /* The handler takes a held body in pieces. */
+    HOLD = 2,   /* The handler defers reading the body. */
+    STREAM = 4, /* The handler reads a deferred body in chunks. */
     LIMIT = 8,  /* The handler lowers the limit of the body. */
-    SCARCE = 16 /* The server has memory for only one plain body. */
+    SCARCE = 16 /* The server has memory for only one uncompressed body. */
 };
 
 static uv_loop_t loop;

@@ -1,18 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Every way to sign in, and SCIM, from the request to a real state machine. The sockets and the
- * hashing of passwords are replaced. Each line of the input is one of these:
+ * Fuzzes all sign-in methods and SCIM, from the request to a real state machine. Sockets and
+ * password hashing are mocked. Each line of the input is one of these:
  *
- *   POST /path?query body   a request, with any method
- *   <200 body               the identity provider's next response. An id_token that is an object
- *                           becomes a JWT. The status 0 is no response, and 1 is one that is too long
- *   +name value             a header of all further requests; without a value, they lack it
- *   !2 code                 the ledger's second answer from now is this refusal, or does not come
- *   #letters                settings (identity_edge.h)
+ *   POST /path?query body   A request, with any method.
+ *   <200 body               The identity provider's next response. An id_token that is an object
+ *                           becomes a JWT. Status 0 means no response, and 1 an oversized response.
+ *   +name value             Sets a header for all further requests. An empty value removes it.
+ *   !2 code                 The ledger refuses the second request from now with this code. With an
+ *                           unknown code, the ledger's answer is lost.
+ *   #letters                Settings (identity_edge.h).
  *
- * The client keeps cookies. In a line, $name stands for the value of that name in an earlier response.
- * Each request gets exactly one response, which is JSON. No header has
- * a line break. The ledger can decode each command. Only a command that the ledger has accepted gives
- * a session. FUZZ_TRACE=1 prints the responses.
+ * The client keeps cookies. $name is replaced by the value of that name in an earlier response.
+ *
+ * - Each request gets exactly one response, which is valid JSON.
+ * - No response header contains a line break.
+ * - The ledger can decode each command.
+ * - A session starts only after the ledger has accepted a command.
+ *
+ * FUZZ_TRACE=1 prints the responses.
  */
 #include "edge/fetch/encode.h"
 #include "edge/people/grant.h"
@@ -27,7 +32,7 @@
 
 enum { LINES_MAX = 48, LINE_BYTES = 16384, NAMES_MAX = 16 };
 
-/* Each text has its own allocation, so that a read past its end shows. */
+/* Each string has its own allocation, so that AddressSanitizer detects a read past its end. */
 struct table {
     char *name[NAMES_MAX], *value[NAMES_MAX];
     unsigned n;
@@ -45,7 +50,7 @@ static struct run {
     struct machine machine;
     unsigned fault_in, fault_code;
     bool accepted; /* The ledger has accepted the last command of this request. */
-    /* The edge waits for at most one of the next three. */
+    /* At most one of the next three operations is pending. */
     ledger_done *on_answer;
     fetch_progress *on_fetched;
     void (*on_proof)(void *arg, const struct proto_hash *proof);
@@ -73,7 +78,7 @@ static unsigned table_find(const struct table *t, const char *name)
     return i;
 }
 
-/* The value ends at the first of `stops`. A full table ignores a new name. */
+/* Stores the value up to its first character from `stops`. A full table ignores a new name. */
 static void table_set(struct table *t, const char *name, const char *value, const char *stops)
 {
     const unsigned i = table_find(t, name);
@@ -93,7 +98,7 @@ static void table_close(struct table *t)
     }
 }
 
-/* Returns the next line with the values for $name. The caller frees it. */
+/* Returns the next line, with each $name replaced. The caller frees the line. */
 static char *next_line(void)
 {
     static char line[LINE_BYTES];
@@ -183,7 +188,7 @@ static void keep_cookie(const char *header)
     table_set(&run.headers, "cookie", all, "");
 }
 
-/* A value is a field of the JSON, or a parameter of a URL in it. */
+/* Saves the JSON fields of a response, and the parameters of its URLs, for use as $name. */
 static void keep_values(const char *body)
 {
     static const char *const marks[][2] = {{"state", "&state="},
@@ -219,14 +224,14 @@ WRAP(void, http_reply, struct http_request *req, int status, const struct http_h
     free(text);
 }
 
-/* This is no response, so serve() fails. */
+/* An abort does not count as a response, so the check in serve() fails. */
 WRAP(void, http_abort, struct http_request *req)
 {
 }
 
 /* ---- the ledger, and passwords ---- */
 
-/* Returns false if the input has chosen the answer. */
+/* Returns false if a '!' line replaces the ledger's answer to this request. */
 static bool reaches_ledger(ledger_done *done, void *arg)
 {
     FUZZ_HOLDS(run.on_answer == NULL);
@@ -354,7 +359,7 @@ static void read_response(struct fetch_call *call)
 
 /* ---- the input ---- */
 
-/* Gives the edge what it waits for. Returns false if it waits for nothing. */
+/* Completes the edge's pending operation. Returns false if none is pending. */
 static bool complete(void)
 {
     struct run was = run;
@@ -374,7 +379,8 @@ static bool complete(void)
     return true;
 }
 
-/* Takes the text up to the separator off *line. The HTTP server passes no CR on. */
+/* Returns a copy of the next token of *line. The copy ends before any CR, because the real HTTP
+ * server never passes a CR to a handler. */
 static char *take(char **line, const char *separator)
 {
     return copy_until(*line != NULL ? strsep(line, separator) : "", "\r");
@@ -406,7 +412,8 @@ static void set_header(char *line)
     table_set(&run.headers, name, line != NULL ? line : "", "\r");
 }
 
-/* No response has these values: a mail has the first, and the others have expired. */
+/* Defines the $names that no response reveals: a sign-up ticket, which is sent by mail, an expired
+ * sign-in ticket, and an expired device code. */
 static void add_tickets(void)
 {
     char text[PEOPLE_TICKET_TEXT];

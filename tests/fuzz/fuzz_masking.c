@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Any error of a provider that has a secret in its setting `header` or `query`. The first byte chooses
- * that setting. What a client reads of the error lacks the secret, and is still JSON if the error was.
- * The operator's quotation is one line, and has no key.
+ * Fuzzes the masking of secrets in a provider's error. The first byte selects a `header` or `query`
+ * setting that contains a secret. The rest of the input is the error.
+ *
+ * - The masked error does not contain the secret, and valid JSON stays valid.
+ * - The excerpt for the operator is one line, and does not contain the provider's key.
  */
 #include "edge/probe/quote.h"
 #include "edge/target/errors.h"
@@ -35,7 +37,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const bool was_json = is_json(error);
     FUZZ_HOLDS(edge_error_find(bytes, n) <= n);
     edge_provider_hide_account(&provider, bytes, n);
-    if (!contains(error, "\\u")) /* Such an escape can take the start of a secret. */
+    /* The first characters of an apparent secret may be the hex digits of a Unicode escape. */
+    if (!contains(error, "\\u"))
         FUZZ_HOLDS(!contains(error, setting->secret));
     FUZZ_HOLDS(!contains(error, "own-project"));
     FUZZ_HOLDS(!was_json || is_json(error));

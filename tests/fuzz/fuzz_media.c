@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Forms, recordings and images, transcripts, rerank and AAC. The first byte chooses one. A form's
- * parts cover its body without a gap. The provider's form has the fields and the file that the edge
- * has read. A file in base64 decodes to its bytes. A transcript passes the edge unchanged. The bound
- * of a rerank covers each pair of query and document.
+ * Fuzzes multipart forms, recordings and images, transcripts, rerank requests and AAC. The first
+ * byte selects the kind of input.
+ *
+ * - A form's parts cover its body without a gap.
+ * - The form sent to the provider has the fields and the file that the edge has parsed.
+ * - A file in base64 decodes to its original bytes.
+ * - A transcript reaches the client unchanged.
+ * - The estimate for a rerank request covers each pair of query and document.
  */
 #include "edge/audio/aac.h"
 #include "edge/dialect/audio.h"

@@ -107,7 +107,8 @@ static void start(struct host *h, struct pump_now now)
     log_recovered_close(&r);
 }
 
-/* An accepted body has only one encoding. A head may have fields of newer programs (notice.h). */
+/* Re-encoding an accepted message must give the same body. The header may differ, because newer
+ * releases may add fields to it (notice.h). */
 static void canonical(const uint8_t *p, size_t n)
 {
     static struct log_entry entries[MESSAGE_ENTRIES_MAX];

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Any response to a test call of holdfast-edge --check --probe. The first three bytes choose the
- * API, the status and the options. The provider gives each amended request the same response. Every
- * request is JSON, and the call ends exactly once, after a bounded number of requests.
+ * Fuzzes the response to a test call of holdfast-edge --check --probe, and to the check of a new
+ * provider key. The first three bytes select the API, the HTTP status and the options. Each retry
+ * gets the same response.
  *
- * The check of a new key gets the same response. Its message never has the key.
+ * - Every request is valid JSON.
+ * - The test call ends exactly once, after a bounded number of requests.
+ * - The message of the key check never contains the key.
  */
 #include "edge/probe/call.h"
 #include "edge/providers/job.h"
@@ -15,7 +17,7 @@ enum { SELECTORS = 3 };
 enum option {
     STREAMS = 1 << 0,
     BREAKS = 1 << 1, /* The connection breaks after the last byte. */
-    FRAMED = 1 << 2, /* The response has the type of Bedrock's streams. */
+    FRAMED = 1 << 2, /* The response has the Content-Type of Bedrock's streams. */
 };
 
 static fetch_progress *on_progress; /* NULL: no request is open. */
@@ -41,7 +43,7 @@ WRAP(void, fetch_free, struct fetch_call *call)
 }
 /* NOLINTEND */
 
-/* The first step of a request brings the response, and the second ends it. */
+/* For each request, the first step delivers the response, and the second ends the transfer. */
 static void step(struct probe_call *c, int status, unsigned options, struct proto_str body)
 {
     static const char framed[] = "content-type\0" EDGE_FRAMES_TYPE, cost[] = "x-cost\0.01";

@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A provider's whole response on its way to the client, through the edge's own relay: the choice of
- * its form, metering, translation, signed ids, guardrails and the verdict on the try. Only the
- * sockets, the memory budget and the search for another target are replaced.
+ * Sends a provider's response through the edge's relay: format detection, metering, translation,
+ * signed ids, guardrails and the decision to retry. Only the sockets, the memory budget and
+ * failover are mocked. The input is:
  *
- * The first four bytes choose the client's API; the provider's API and kind, and whether `usage.cost`
- * is wanted; the options; and the size of the pieces in which the body arrives. The body may follow a
- * line "HTTP STATUS", lines "name:value" and an empty line. Whatever they are:
+ *   byte 0   the client's API
+ *   byte 1   the provider's API and kind, and whether the client wants `usage.cost`
+ *   byte 2   the options
+ *   byte 3   the size of the chunks in which the body arrives
+ *   rest     the body, optionally after a line "HTTP STATUS", lines "name:value" and an empty line
  *
- *   the client gets one response, which never has the provider's key
- *   a success has the form that the request has asked for
- *   a stream that a guardrail redacts has only events that the guardrail could read
- *   the metered units are never negative
+ * - The client gets exactly one response, which never contains the provider's key.
+ * - A successful response has the format that the request has asked for.
+ * - A redacted stream contains only events that the guardrail could parse.
+ * - The metered usage is never negative.
  */
 #include "edge/dialect/gemini.h"
 #include "edge/exchange/answer.h"
@@ -371,7 +373,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     relay(x, response, 1U + (uint32_t)data[3] * data[3]);
     check_meter(&x->reply.meter);
     exchange_end_translation(x);
-    exchange_recall_failure(x); /* No further try gets a hold. */
+    exchange_recall_failure(x); /* Act as if the ledger had refused the hold for a retry. */
     exchange_answer(x);
     check_response();
     exchange_guard_close(x);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A provider's description of a batch, or a page of its list of batches, in both APIs.
+ * Fuzzes a provider's batch object, or a page of its list of batches. Each input is parsed in both
+ * OpenAI's and Anthropic's format.
  *
- *   what a client sees of a batch has neither the provider's key nor the edge's metadata
- *   a description that the ledger keeps opens again as JSON
- *   the search for a lost batch takes exactly one step after a page
+ * - The batch shown to a client contains neither the provider's key nor the edge's metadata.
+ * - A batch object that was sealed for the ledger can be unsealed, and valid JSON stays valid.
+ * - After each page, the search for a lost batch takes exactly one action, so it never stalls.
  */
 #include "edge/batch/job.h"
 #include "edge/batch/poller/job.h"

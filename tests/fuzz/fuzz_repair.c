@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the edge changes for a provider's or a client's sake. The input is a request and, after a NUL,
- * the provider's error. An input without a NUL is both.
- *   the error    asks for a bounded wait, and its restatement is events of JSON
- *   the request  with every repair, stays a request for the same output
- *   both         no amendment raises the output bound, and the betas fit into one header
- *   an embedding as a request and as a response, is refused or becomes JSON
+ * Fuzzes how the edge repairs a request that a provider has rejected. The input is the request, a
+ * NUL, and the provider's error. An input without a NUL serves as both request and error.
+ *
+ * - The error gives a bounded retry delay. If it is rewritten as events, they are valid JSON.
+ * - A repaired request asks for the same output as the original request.
+ * - No repair raises the output limit, or puts a line break into the header anthropic-beta.
+ * - Read as an embedding request or response, the input is refused or translated to valid JSON.
  */
 #include "edge/dialect/amend.h"
 #include "edge/dialect/gemini.h"

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What nodes reply to an edge or a tool. The first line of the input says what the client sends:
- * "commands", "query", or else a survey of three nodes. Each further line is the reply to the oldest
- * request: its values as a JSON array (message_put_wire), or its bytes. An empty line is a timeout.
+ * Fuzzes the nodes' replies to the ledger client of an edge or a tool. The first line of the input
+ * selects what the client sends: "commands", "query", or else status requests to three nodes. Each
+ * further line answers the oldest pending request, either as a JSON array of values
+ * (message_put_wire) or as raw bytes. An empty line is a timeout.
  *
- * Each request ends exactly once. The configured nodes stay. A survey's lines can be decoded.
+ * - Each request completes exactly once.
+ * - The client never forgets a configured node.
+ * - The lines that the client collects from the nodes' status can be decoded.
  */
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -127,7 +130,7 @@ static void check_survey(const struct survey_node *nodes)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
-    static uv_loop_t loop; /* It never runs. */
+    static uv_loop_t loop; /* This loop never runs. */
     static const struct ledger_client_config config = {.nodes = {{.id = 1}, {.id = 2}, {.id = 3}},
                                                        .n_nodes = NODES,
                                                        .in_flight = 1,

@@ -35,7 +35,7 @@ static void check_health(const struct proto_edge_row *edge)
     }
 }
 
-/* Makes the leader's lines about the edges at this time. */
+/* Builds the leader's warnings about the edges, as of now_ms. */
 static void look(struct reports *reports, struct attention_list *list, uint64_t now_ms)
 {
     static struct core_machine *machine;

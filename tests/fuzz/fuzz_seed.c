@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The messages of seeding. The first byte chooses what the others are: a question, an answer, or
- * changes to the messages of a whole seeding from a real node. A change is the number of a message,
- * two bytes for a place in it, and the new byte.
+ * Fuzzes the messages that seed a new node with another node's data. The first byte selects what
+ * the rest of the input is: a request, a response, or a list of corruptions to apply during a whole
+ * seeding from real nodes. A corruption is a message's number, a two-byte offset, and the new byte.
  *
- * Questions and answers have one encoding each. Both nodes survive any messages. A seeding either
- * gives the source's chain, or leaves a directory on which no node can start.
+ * - A valid request or response has exactly one encoding.
+ * - No message crashes the source or the new node.
+ * - Seeding either reproduces the source's hash chain, or leaves a directory on which no node can
+ *   start.
  */
 #include "ledger/copy/seed_node.h"
 #include "ledger/copy/seed_server.h"
@@ -22,7 +24,7 @@ enum { SOURCES = 2 };
 static char root[PATH_MAX];
 static const struct proto_uuid cluster = {{7, 7, 7}};
 
-/* Both have the same log. Node 1 leads, and has the newer checkpoint. */
+/* The two source nodes have the same log. Node 1 is the leader, and has the newer checkpoint. */
 static struct source {
     char path[PATH_MAX];
     struct fixture fixture;
@@ -44,7 +46,7 @@ static void close_sources(void)
     files_remove(root);
 }
 
-/* In memory, the many calls of fsync cost nothing. */
+/* The files go to /dev/shm if possible, where fsync takes no time. */
 static void open_sources(void)
 {
     struct store_why why;

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Any dialogue with a mail server, as libcurl traces it. A line that begins with '>' is a command.
- * A mail counts as delivered only if the server has asked for its content. The note for the ledger is
- * clean UTF-8, and lacks the recipient's address.
+ * Fuzzes an SMTP dialogue, as libcurl's debug callback reports it. A line that begins with '>' is
+ * our command, and any other line is the server's reply.
+ *
+ * - A mail counts as delivered only if the server has asked for its content (reply 354).
+ * - The delivery note for the ledger is clean UTF-8, and omits the recipient's address.
  */
 #include "edge/courier/verdict.h"
 #include "tests/fuzz/provider.h"
@@ -45,7 +47,7 @@ WRAP(CURLcode, curl_easy_perform, CURL *easy)
     return CURLE_RECV_ERROR;
 }
 
-/* A thread for each input would take most of the time. */
+/* Runs the function directly, because starting a thread for each input is slow. */
 WRAP(int, uv_thread_create, uv_thread_t *thread, uv_thread_cb run, void *arg)
 {
     run(arg);

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A query about usage (message_json.h), against a store with the calls of two orgs. The fields
- * "asker" and "leads" narrow the sight to a member, and "utc_offset" is the org's. Every row can be
- * decoded, the pages end, and no row has the other org's names.
+ * Fuzzes usage queries (message_json.h) against a store with the calls of two orgs. The extra
+ * fields "asker" and "leads" restrict the query to what a member may see. "utc_offset" sets the
+ * org's time zone.
+ *
+ * - Every row can be decoded.
+ * - Pagination ends.
+ * - No row contains a name from the other org.
  */
 #include "ledger/usage/page.h"
 #include "proto/admin/admin.h"
@@ -26,7 +30,7 @@ static void note(struct usage_notes *notes, struct core_call *call, enum proto_e
     call->command = NULL;
 }
 
-/* The calls cover 80 days, and are ever closer together. */
+/* Records call number i. The calls span 80 days, and recent calls are closer together. */
 static void note_call(struct usage_notes *notes, struct core_call *call, unsigned i)
 {
     static const char *const names[] = {"a", "b", "", THEIR_NAME};

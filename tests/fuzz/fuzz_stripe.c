@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Any Stripe-Signature, and any answers of Stripe in one try of a payment (F41). The first byte chooses
- * the row. Each further line is an answer: a byte for its status, then its body. No signature passes,
- * an intent is confirmed at most once and only if it is wanted, and the report's amounts are in range.
+ * Fuzzes what Stripe sends (F41). Each input is used in four ways:
  *
- * The input is also a signed event of the webhook, which gets one response, and a page of the daily
- * check. Both give the ledger only ids that it accepts.
+ * - As a Stripe-Signature header, which must be rejected.
+ * - As a correctly signed webhook event, which must get exactly one response.
+ * - As a page of a list in the daily check. Neither a page nor an event may send an invalid id to
+ *   the ledger.
+ * - As the responses during one payment attempt. The first byte selects the payment's state. Each
+ *   line is then a response: one byte for the status, and the body. A PaymentIntent is confirmed at
+ *   most once, and only for an active automatic payment. The reported amounts are in range.
  */
 #include "edge/billing/request.h"
 #include "edge/billing/signature.h"

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * TLS connections to a real HTTP server on loopback. If the first byte is even, the rest is sent as
- * it is, in place of a handshake. Otherwise a client shakes hands, and each line is a step: a byte
- * for an enum step, a byte for a position, and a text.
+ * Fuzzes TLS connections to a real HTTP server on loopback. If the first byte is even, the rest of
+ * the input is sent raw, in place of a handshake. Otherwise a client completes a handshake, and
+ * each line is a step: one byte for an enum step, one byte for a position, and a text.
  *
- * The handler gets exactly the bodies that the client has encrypted, however their records are
- * torn. It gets nothing from a changed record on. When the client is gone, no connection is left.
+ * - The handler gets exactly the bodies that the client has encrypted, however records are split.
+ * - The handler gets no data from a corrupted record or from any later record.
+ * - After the client disconnects, the server has no connection left.
  */
 #include "edge/curves.h"
 #include "proto/base/buf.h"
@@ -22,7 +23,7 @@
 enum { STEPS_MAX = 16, TEXT_MAX = 4096, WAIT_MS = 10000 };
 
 enum step {
-    STEP_TEAR,   /* Posts the text, and tears its record at the position. */
+    STEP_TEAR,   /* Posts the text, and splits its TLS record at the position. */
     STEP_CHANGE, /* Posts the text, and changes the byte at the position. */
     STEP_RAW,    /* Sends the text without encryption. */
     STEP_RENEGOTIATE,

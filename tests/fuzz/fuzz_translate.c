@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The translations between chat completions, messages and responses, in all six directions. The
- * first byte chooses the target's settings. The rest is taken as a request and as an answer if it
- * begins with a bracket, and otherwise as a stream.
+ * Fuzzes translation between the Chat Completions, Messages and Responses APIs, in all six
+ * directions. The first byte selects the provider's settings. If the rest begins with a bracket, it
+ * is used as a request and as a non-streaming response. Otherwise it is used as a stream.
  *
- *   a request   is refused, or becomes one that asks for no more than was held
- *   an answer   becomes JSON, or stays as it is
- *   a stream    becomes events of JSON: the same ones, wherever it is cut. Except in a chat, they
- *               open and close one item after the other
+ * - A request is refused, or its translation asks for no more than the hold covers.
+ * - A non-streaming response becomes valid JSON, or stays unchanged.
+ * - A stream becomes the same valid JSON events, however it is split into chunks.
+ * - In a Messages or Responses stream, each item ends before the next item begins.
  */
 #include "edge/dialect/body.h"
 #include "edge/translate/answers.h"
@@ -29,7 +29,7 @@ enum option {
     CACHE_MARKS = 1 << 4, /* cache_marks = add */
     AMENDED = 1 << 5,     /* The provider has refused all hints. */
     GUARDED = 1 << 6,
-    HAS_FORMAT = 1 << 7, /* The answer was asked for in an output format. */
+    HAS_FORMAT = 1 << 7, /* The request has asked for structured output. */
 };
 
 static unsigned options;
@@ -107,7 +107,8 @@ static void check_translation(const struct edge_translation *t, struct proto_str
         t->call->dialect == &edge_dialect_chat && t->upstream == &edge_dialect_messages;
     if (edge_call_read(&sent, body.p, body.n, &error)) {
         check_sent(t->call, &sent, has_losses(t->losses));
-    } else if (to_chat || chat_to_messages) { /* The edge may send these without reading them. */
+    } else if (to_chat || chat_to_messages) {
+        /* In these directions, the edge may send the translated body without parsing it again. */
         FUZZ_HOLDS(sent.doc != NULL && strcmp(error.code, "not_served") != 0);
         FUZZ_HOLDS(to_chat || strcmp(error.code, "duplicate_key") != 0);
     } else {
@@ -277,7 +278,7 @@ static void compare_cuts(const struct edge_answer_source *source, const char *p,
     base_buf_close(&cut);
 }
 
-/* The answers for a client of responses may call these tools. */
+/* Returns the tools that a response may call if the client uses the Responses API. */
 static struct base_buf *tools_of(const struct edge_dialect *dialect)
 {
     static const char asked[] =

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A provider's response or events, one a line, as each API meters them. The first byte chooses the
- * API, and the second the options.
+ * Fuzzes the metering of a provider's response. The first byte selects the API, and the second byte
+ * the options. The rest is a non-streaming response, or one event on each line.
  *
- *   no unit is negative, and the names of uncounted fields are fit for a log
- *   a long response is metered by its outline exactly as by itself
- *   a transcript that is rewritten is JSON
- *   a count of tokens is refused, or has its margin
+ * - No usage is negative, and the names of unmetered fields are safe to log.
+ * - A long response and its outline (edge/dialect/outline.h) give the same usage.
+ * - Rewriting a transcript keeps valid JSON valid.
+ * - A token counter's result is either rejected, or includes the safety margin.
  */
 #include "edge/dialect/counter.h"
 #include "edge/dialect/gemini.h"
@@ -19,7 +19,7 @@ enum { SELECTORS = 2 };
 
 enum option {
     AS_EVENTS = 1 << 0,
-    OTHER_CALL = 1 << 1, /* The call wants its usage, and the cache of one hour. */
+    OTHER_CALL = 1 << 1, /* The request asks for usage, and for the one-hour prompt cache. */
     OTHER_KIND = 1 << 2, /* The provider counts as OpenRouter and Ollama do. */
     FORMAT_SHIFT = 3,    /* The higher bits choose the format of a transcript. */
 };
