@@ -59,3 +59,30 @@ test('F49_no_link_leads_out_of_the_manual', () => {
         .flatMap((page) => links(page).filter(({ file }) => !file.startsWith('docs/')).map(({ file }) => `${page}: ${file}`));
     assert.deepEqual(outside, []);
 });
+
+// So architecture.md names the source by paths, which these tests check in place of links.
+const ARCHITECTURE = 'docs/develop/architecture.md';
+const sourcePaths = (text) => text.match(/(?<=`)(?:edge|ledger|proto|tools|tests)\/[\w./]*(?=`)/g) ?? [];
+
+test('F49 architecture.md names only paths that exist', () => {
+    assert.deepEqual(sourcePaths(prose(ARCHITECTURE)).filter((path) => !existsSync(join(root, path))), []);
+});
+
+test('F49 architecture.md names in each step of its tour only functions that the files of the step define', () => {
+    const tour = prose(ARCHITECTURE).split(/^## /m).find((section) => section.startsWith('A tour'));
+    const steps = tour.split(/^\*\*\d+\. /m).slice(1);
+    assert.ok(steps.length >= 10);
+    for (const step of steps) {
+        const files = sourcePaths(step);
+        const source = files.map((file) => readFileSync(join(root, file), 'utf8')).join('\n');
+        const defined = [...source.matchAll(/^\w[\w *]*[ *](\w+)\(/gm)].map(([, name]) => name);
+        const named = step.match(/\w+(?=\(\)`)/g);
+        assert.deepEqual(named.filter((name) => !defined.includes(name)).map((name) => `${files[0]}: ${name}`), []);
+    }
+});
+
+test('F49 architecture.md marks each main folder of C sources as core or optional', () => {
+    const marked = prose(ARCHITECTURE).match(/[\w/]+(?=\/` \| (?:\*\*core\*\*|optional) \|)/g);
+    const sources = git('ls-files', ...['edge', 'ledger', 'proto', 'tools'].map((part) => `:(glob)${part}/*/*.c`));
+    assert.deepEqual([...new Set(sources.map(dirname))].filter((folder) => !marked.includes(folder)), []);
+});
