@@ -25,7 +25,7 @@ static int first_format(const char *name, struct store_why *why)
     return store_why_set(why, -ENOEXEC,
                          "%.300s holds data of the first format: 'holdfast-ledger migrate --config "
                          "NODE.conf' brings it over. First stop all edges and nodes, and take a "
-                         "backup: see docs/operate/migrate.md",
+                         "backup: see docs/operate/upgrade.md",
                          name);
 }
 

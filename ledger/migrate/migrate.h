@@ -29,7 +29,7 @@ struct migrate_config {
     const char *data;
     const char *archive; /* This directory holds archived log entries. It may be NULL. */
     /* This directory holds the old release's programs. If it is NULL, the default directories are
-     * searched (see docs/operate/upgrade-notes.md). */
+     * searched (see docs/operate/upgrade.md). */
     const char *programs;
     struct node_identity id;
     uint64_t segment_bytes;

@@ -18,11 +18,11 @@
 #include <stdio.h>
 #include <sys/types.h>
 
-#define OLD_PROGRAMS_HELP "the first release's programs; default: see docs/operate/upgrade-notes.md"
+#define OLD_PROGRAMS_HELP "the first release's programs; default: see docs/operate/upgrade.md"
 
 struct old_machine_config {
     /* This directory holds the old release's programs. If it is NULL, the default directories are
-     * searched (see docs/operate/upgrade-notes.md). */
+     * searched (see docs/operate/upgrade.md). */
     const char *programs;
     const char *scratch; /* The child's temporary store is created in this directory. */
     /* The child starts from a copy of this state, or from an empty state if this is NULL. */

@@ -23,7 +23,7 @@ bool lineage_accepts(struct core_machine *m, uint64_t peer, const struct notice 
                     "another node was not migrated from the same log: it is refused",
                     "start the majority that has the same one. On each other node: stop it, move "
                     "its data directory away, and run 'holdfast-ledger seed'. If no majority has "
-                    "the same one, see docs/operate/migrate.md",
+                    "the same one, see docs/operate/upgrade.md",
                     BASE_I("peer", peer), BASE_I("its_old_index", in->migrated),
                     BASE_I("own_old_index", own->last), NULL);
     return false;
