@@ -76,6 +76,22 @@ static bool is_not_proposed(const struct proto_reply_item *r, const struct ledge
     return r->index == 0 && (r->result.n == 0 || (item && item->tried));
 }
 
+/* The ledger checks the time in a command's id before it looks for an earlier outcome. An id that
+ * is too far ahead is MALFORMED. If the ledger's time has stepped between two attempts, the second
+ * attempt gets such a refusal although the first was carried out. */
+static bool may_hide_earlier_outcome(unsigned code)
+{
+    return code == PROTO_COMMAND_TOO_OLD || code == PROTO_MALFORMED;
+}
+
+static void give_up(struct ledger_client *c, struct ledger_attempt *a, unsigned i)
+{
+    struct ledger_item *item = a->items[i];
+    a->items[i] = NULL;
+    if (item)
+        ledger_give_up(c, item);
+}
+
 /* false: the item cannot be read. */
 static bool complete_command(struct ledger_client *c, struct ledger_attempt *a, unsigned i,
                              struct reply *p)
@@ -86,13 +102,16 @@ static bool complete_command(struct ledger_client *c, struct ledger_attempt *a, 
     if (!proto_reply_item_get(&p->r, &r))
         return false;
     if (is_not_proposed(&r, item)) {
-        a->items[i] = NULL;
-        if (item)
-            ledger_give_up(c, item);
+        give_up(c, a, i);
         return true;
     }
     if (!proto_result_get(r.result.p, r.result.n, &result, &p->r.error))
         return false;
+    if (item && item->tried && may_hide_earlier_outcome(result.code)) {
+        note(c, a->node, "the retry was refused", proto_str_of(proto_code_name(result.code)));
+        give_up(c, a, i);
+        return true;
+    }
     struct ledger_answer answer = {
         .index = r.index, .ordinal = r.ordinal, .chain = r.chain, .result = &result};
     complete(c, a, i, &answer);
