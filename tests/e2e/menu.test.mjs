@@ -151,7 +151,7 @@ test('F46_a_developer_sees_three_entries_and_own_figures_first_and_can_open_the_
     }
     assert.deepEqual(await pageTitles(developer), ['My keys', 'API keys', 'Usage', 'Calls', 'Models and prices', 'Guardrails',
         'Overview', 'Budgets', 'Rate limits', 'Alerts', 'Members', 'Teams']);
-    for (const [name, title] of [['customers', 'Customers'], ['billing', 'Billing'], ['statements', 'Not for your role'], ['manual', 'Not for your role']]) {
+    for (const [name, title] of [['customers', 'Customers'], ['statements', 'Not for your role'], ['billing', 'Billing'], ['manual', 'Not for your role']]) {
         await open(developer, name);
         await titled(developer, title);
     }

@@ -5,9 +5,9 @@ import assert from 'node:assert/strict';
 import test, { after, afterEach } from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, pageTitles, signOut, titled, visit } from './lib/dashboard.mjs';
+import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, pageTitles, signOut, titled, upToDate, visit } from './lib/dashboard.mjs';
 import { startProvider } from './lib/oidc.mjs';
-import { linkIn, startWithPeople, stranger } from './lib/people.mjs';
+import { join, linkIn, startWithPeople, stranger } from './lib/people.mjs';
 import { temporary } from './lib/place.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 
@@ -125,6 +125,48 @@ test('F35_the_walk: sign up, invite, accept, make a key, call, hit the personal 
     await dialog(member).waitFor({ state: 'detached' });
     assert.equal(await member.getByRole('button', { name: 'New key' }).count(), 0);
     assert.equal((await call()).status, 401);
+});
+
+test('F103_a_refresh_keeps_the_button_that_a_person_is_about_to_use', async () => {
+    const org = await Tenant.create(cluster, 'umbrella', { deposit: '10' });
+    await org.budget('member', '*', '1.50');
+    const page = await accept(await invite(org, 'una@example.com', 'owner'));
+    await join(cluster, 'umbrella', 'ida@example.com');
+    const kim = await join(cluster, 'umbrella', 'kim@example.com');
+    const { api_key: key } = await kim.ok('key/create', { label: 'laptop' });
+    const call = async () => (await post(cluster.edgeUrl(1), key, chat('flat'))).status;
+    await page.goto(`${url}/#/members?frozen=yes&sort=Team`);
+    const edit = page.getByRole('button', { name: 'Edit kim@example.com' });
+    const refresh = () => page.evaluate(() => globalThis.dispatchEvent(new Event('refresh')));
+
+    const changes = {
+        'Raise appears beside it': async () => assert.deepEqual([await call(), await call()], [200, 402]),
+        'a card appears above it': () => invite(org, 'lou@example.com'),
+        'a row above it goes': () => org.ctl('member', 'remove', '--member', 'ida@example.com'),
+        'its row moves up': async () => {
+            await org.ctl('team', 'create', '--name', 'board');
+            await org.ctl('member', 'set', '--member', 'una@example.com', '--team', 'board');
+        },
+    };
+    for (const [name, change] of Object.entries(changes)) {
+        await edit.focus();
+        await change();
+        await refresh();
+        await upToDate(page);
+        assert.equal(await page.evaluate('document.activeElement.ariaLabel'), 'Edit kim@example.com', name);
+    }
+    assert.deepEqual(await page.locator('tbody th a').allTextContents(), ['kim@example.com', 'una@example.com']);
+
+    // The card above the button goes between press and release.
+    await org.ctl('invite', 'revoke', '--invite', 'lou@example.com');
+    await edit.hover();
+    await page.mouse.down();
+    const lastAnswers = ['budget/members', 'usage', 'budget/list'].map((path) => page.waitForResponse(`**/v1/${path}?*`));
+    await Promise.all([...lastAnswers, refresh()]);
+    await page.evaluate("fetch('admin/v1/whoami').then(() => new Promise(requestAnimationFrame))"); // The page reads those answers first.
+    await page.mouse.up();
+    await dialog(page, 'Edit kim@example.com').waitFor();
+    await page.getByText('Pending invitations').waitFor({ state: 'detached' });
 });
 
 test('F36_a_refusal_takes_the_lost_rights_from_the_page_at_once', async () => {

@@ -128,6 +128,13 @@ async function drawSignedOut(page, mine) {
     }
 }
 
+/** A click is lost if a drawing moves its target between press and release. After a context menu, :active alone can stay set. */
+async function endOfClick() {
+    while (app.querySelector(':is(a, button, summary):active:hover')) {
+        await new Promise(requestAnimationFrame);
+    }
+}
+
 async function show() {
     const mine = ++latest;
     clearTimeout(timer);
@@ -138,6 +145,8 @@ async function show() {
     const began = performance.now();
     const view = shown.hash === location.hash ? { ...shown } : { me: shown.me, hash: location.hash };
     const error = await load(view).catch((thrown) => thrown);
+    const loadMs = performance.now() - began;
+    await endOfClick();
     if (mine !== latest) {
         return;
     }
@@ -152,7 +161,7 @@ async function show() {
     tellNewRole(shown.me, view.me);
     draw(view, error);
     if (!document.hidden && !route().query.frozen) { // a slow server is asked less often
-        timer = setTimeout(show, Math.max(REFRESH_MS, 3 * (performance.now() - began)));
+        timer = setTimeout(show, Math.max(REFRESH_MS, 3 * loadMs));
     }
 }
 

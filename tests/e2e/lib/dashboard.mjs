@@ -36,7 +36,7 @@ export const launchBrowser = async (...args) => (await import('playwright-core')
 
 export const titled = (page, name) => page.getByRole('heading', { level: 1, name, exact: true }).waitFor();
 
-/** Waits until the page shows its address and the last change. Before that it is dimmed, and a button may pass to another row. */
+/** Waits until the page shows its address and the last change. Before that it is dimmed, and its rows may move. */
 export const upToDate = (page) => page.locator('#app.loading').waitFor({ state: 'detached' });
 
 /** Presses a button. One such as "Delete NAME" can be in its row's menu, which is then opened first. */

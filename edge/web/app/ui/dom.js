@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes elements, and brings a page up to date without moving focus, selection or scroll position.
 // A string is always text here. Nothing in the dashboard parses HTML.
+import { matchNodes } from './match-nodes.js';
 
 const SVG_TAGS = new Set(['svg', 'path']);
 const EVENTS = ['onclick', 'onchange', 'oninput', 'onsubmit'];
@@ -43,14 +44,27 @@ export function update(parent, children) {
 function updateChildren(old, fresh) {
     const have = [...old.childNodes];
     const want = [...fresh.childNodes];
-    want.forEach((node, i) => (have[i] ? updateNode(have[i], node) : old.append(node)));
-    have.slice(want.length).forEach((node) => node.remove());
+    const matches = matchNodes(have, want);
+    const kept = new Set(matches);
+    have.filter((node) => !kept.has(node)).forEach((node) => node.remove());
+    matches.forEach((node, i) => node && updateNode(node, want[i]));
+    arrange(old, want.map((node, i) => matches[i] ?? node));
+}
+
+/** Puts the children in this order. A node that moves loses the focus, so the others move around the focused node. */
+function arrange(parent, children) {
+    let next = parent.firstChild;
+    for (const node of children) {
+        if (node === next || node.contains(document.activeElement)) {
+            next = node.nextSibling;
+        } else {
+            parent.insertBefore(node, next);
+        }
+    }
 }
 
 function updateNode(old, fresh) {
-    if (old.nodeName !== fresh.nodeName) {
-        old.replaceWith(fresh);
-    } else if (old instanceof Element) {
+    if (old instanceof Element) {
         updateElement(old, fresh);
     } else if (old.data !== fresh.data) {
         old.data = fresh.data;
