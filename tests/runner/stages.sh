@@ -101,6 +101,8 @@ stage_leaks() {
     local -x HOLDFAST_PAIRS=1/1 HOLDFAST_LIVES=2:retention,grow,backup,rotate,replace,move,restore,months
     tests/isolate true 2>/dev/null || node=(node)
     set_asan_options
+    # The strict check demands a NUL even from strndup(), which may copy bytes that have none.
+    ASAN_OPTIONS+=:strict_string_checks=0
     build_asan || return
     run_sanitized leaks tests/e2e/{recorded-calls,life,gather}.test.mjs
 }
