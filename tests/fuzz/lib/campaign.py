@@ -14,7 +14,8 @@ from .lines import coverage_table
 from .parsers import BUILD, HERE, TARGETS, Parser
 
 STATE = BUILD / "campaign.json"
-TURN_SECONDS_MAX = 60
+# For each unit of a target's weight. A turn first reruns the known inputs, so large targets need long turns.
+TURN_SECONDS_MAX = 20
 # A target's share of the time grows with the trust that its input lacks.
 WEIGHTS = {"client": 4, "provider": 4, "identity": 4, "peer": 2, "operator": 1}
 
@@ -48,20 +49,21 @@ def campaign(hours: float, parsers: list[Parser]) -> bool:
     earlier = json.loads(STATE.read_text()) if STATE.exists() else {}
     totals = {target: earlier.get(target, {"seconds": 0, "executions": 0}) for target in TARGETS}
     cores = len(os.sched_getaffinity(0))
-    turn_seconds = min(TURN_SECONDS_MAX, 1 + int(hours * 3600 / len(TARGETS)))
+    weights = {target: weight_of(target, parsers) for target in TARGETS}
+    turn_seconds = min(TURN_SECONDS_MAX, 1 + int(hours * 3600 / sum(weights.values())))
     waiting = set(TARGETS)
     running = {}
 
     def next_target() -> str | None:
         has_time = sum(total["seconds"] for total in totals.values()) < hours * 3600
         due = [target for target in sorted(waiting) if has_time or totals[target]["executions"] == 0]
-        return min(due, key=lambda target: totals[target]["seconds"] / weight_of(target, parsers), default=None)
+        return min(due, key=lambda target: totals[target]["seconds"] / weights[target], default=None)
 
     with ThreadPoolExecutor(cores) as pool:
         while running or next_target():
             while len(running) < cores and (target := next_target()):
                 waiting.remove(target)
-                running[pool.submit(fuzz, target, turn_seconds, parsers)] = target
+                running[pool.submit(fuzz, target, turn_seconds * weights[target], parsers)] = target
             for future in wait(running, return_when=FIRST_COMPLETED).done:
                 target, run = running.pop(future), future.result()
                 totals[target]["seconds"] += run.cpu_seconds
