@@ -186,3 +186,8 @@ bool guard_answer_is_due(const struct raft *raft, unsigned writes, uint64_t sile
 {
     return writes > 1 && silent_ms >= raft->heartbeat_timeout;
 }
+
+bool guard_second_leader(const struct raft *raft, const struct raft_append_entries *request)
+{
+    return raft->state == RAFT_LEADER && request->term == raft->current_term;
+}

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * libraft 0.22.1 (the engine) is safe and live only if its host corrects some of what goes into
- * raft_step and some of what comes out. Each guard below is one correction. All were found by
+ * raft_step and some of what comes out. Each guard below is one correction. Most were found by
  * simulation: pump-sim switches 1 to 9 off one by one, and sees the harm (tests/sim/pump_main.c).
  *
  * Three words:
@@ -165,5 +165,12 @@ raft_time guard_contact_since(const struct raft *raft, raft_time now);
  *   as if a heartbeat had followed the entries. The engine answers that at once. Returns whether
  *   to do so. */
 bool guard_answer_is_due(const struct raft *raft, unsigned writes, uint64_t silent_ms);
+
+/* 13. Two leaders in one term.
+ * Engine: it assumes that a leader never gets an AppendEntries of its own term. Raft ensures that
+ *   only while no node forgets its vote, as one does that starts from an old copy of its data.
+ * Harm: the leader stores the other leader's entries, and writes a follower's fields over its own.
+ * Guard: a leader ignores such a message. Returns whether to ignore it. */
+bool guard_second_leader(const struct raft *raft, const struct raft_append_entries *request);
 
 #endif

@@ -180,6 +180,8 @@ static int take_body(struct pump *p, struct peer *peer, struct message *m)
     m->raft.server_address = address_of(p, m->head.from);
     switch (m->raft.type) {
     case RAFT_APPEND_ENTRIES:
+        if (guard_second_leader(&p->raft, &m->raft.append_entries))
+            return drop(&p->stats.foreign_messages, m->head.from, "another leader in this term");
         peer->led_ms = p->now.mono_ms;
         return take_append(p, peer, m);
     case RAFT_INSTALL_SNAPSHOT: /* no node sends one (guard 7a) */

@@ -129,6 +129,29 @@ static void F43_foreign_and_overtaken_messages_are_dropped(void **state)
     hosts_stop(3);
 }
 
+static void F103_a_leader_drops_entries_of_its_own_term_and_follows_a_later_term(void **state)
+{
+    (void)state;
+    hosts_start(3, 0);
+    host_elect(1, 3);
+    struct pump *leader = hosts[1].pump;
+    const struct log_entry e = {.term = 2, .kind = ENTRY_BARRIER};
+    struct message_head h = {.cluster = {{1}}, .from = 2, .to = 1, .incarnation = 4, .sequence = 1};
+    struct raft_message m = {.type = RAFT_APPEND_ENTRIES};
+    m.append_entries = (struct raft_append_entries){
+        .term = 2, .prev_log_index = 1, .prev_log_term = 1, .n_entries = 1};
+    assert_int_equal(host_receive(&hosts[1], &h, &m, &e, 1), 0);
+    assert_int_equal(pump_role(leader), PUMP_LEADER);
+    assert_int_equal(pump_last_index(leader), 1);
+
+    h.sequence++;
+    m.append_entries.term++;
+    assert_int_equal(host_receive(&hosts[1], &h, &m, &e, 1), 0);
+    assert_int_equal(pump_role(leader), PUMP_FOLLOWER);
+    assert_int_equal(pump_last_index(leader), 2);
+    hosts_stop(3);
+}
+
 static void F43_writes_in_hand_are_bounded(void **state)
 {
     (void)state;
@@ -297,6 +320,7 @@ int main(void)
         cmocka_unit_test(F43_the_queue_of_proposals_is_bounded),
         cmocka_unit_test(F43_leadership_is_handed_over),
         cmocka_unit_test(F43_foreign_and_overtaken_messages_are_dropped),
+        cmocka_unit_test(F103_a_leader_drops_entries_of_its_own_term_and_follows_a_later_term),
         cmocka_unit_test(F43_writes_in_hand_are_bounded),
         cmocka_unit_test(F43_a_vote_that_cannot_be_saved_is_final_and_never_sent),
         cmocka_unit_test(F43_no_memory_for_the_engine_ends_the_process),
