@@ -81,7 +81,8 @@ function turns({ at, ratio }) {
     return list([
         `**A whole turn** of 200 KB, with 500 events at 70 a second, costs a busy edge ${ms('cpu')} of CPU.`,
         `**Beside nginx,** which passes each event on at once, that is ${about(ratio('turns', HOLDFAST, 'nginx', 'cpu'))} times the CPU.`,
-        `**An event** then takes a median of ${ms('delay_p50')} from the provider to the client. The p99 is ${ms('delay_p99')}.`,
+        `**Under the strict ceiling,** a turn costs ${figure(ratio('turns', `${HOLDFAST}, strict`, HOLDFAST, 'cpu'), 2)} times the CPU of a standard turn.`,
+        `**An event** takes a median of ${ms('delay_p50')} from the provider to the client. The p99 is ${ms('delay_p99')}.`,
     ]);
 }
 

@@ -9,13 +9,11 @@ import { calls, reconfigure, warmUp, WHOLE_MESSAGE_STREAM, WHOLE_STREAM } from '
 import { alternating, judgeWork, noteRuns, noteShares } from '../lib/pairs.mjs';
 import { GATEWAYS, OLD, RELAY } from '../lib/peers.mjs';
 import { profile } from '../lib/profile.mjs';
-import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
+import { DIRECT, HOLDFAST, setStage, variant } from '../lib/stage.mjs';
 import { KEEP_ALIVE_MS, OTHER_MODEL } from '../lib/web.mjs';
 
 const BYTES = 200_000;
 const COMPOSED_MODEL = 'composed-model';
-
-const variant = (target, how, more) => ({ ...target, id: `${target.id}, ${how}`, name: `${target.name}, ${how}`, ...more });
 
 async function redacted(target) {
     const { tenant, key } = await target.web.org('guarded');

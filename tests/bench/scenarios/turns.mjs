@@ -5,10 +5,17 @@ import { conversation, STREAMED } from '../lib/bodies.mjs';
 import { calls } from '../lib/calls.mjs';
 import { alternating, judge, noteRuns, noteShares, ratios } from '../lib/pairs.mjs';
 import { OLD, OLD_NAME } from '../lib/peers.mjs';
-import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
+import { DIRECT, HOLDFAST, setStage, variant } from '../lib/stage.mjs';
 
 const BYTES = 200_000;
 const INTERVAL_MS = 14;
+
+/** The same edge and ledger, for an organisation with the strict ceiling. */
+async function strict(target) {
+    const { tenant, key } = await target.web.org('strict');
+    await tenant.ctl('org', 'set', '--ceiling', 'strict', '--provisional-prices', 'no');
+    return variant(target, 'strict', { key });
+}
 
 export default {
     name: 'turns',
@@ -29,7 +36,8 @@ export default {
             const pace = events * 1000 / (run.p50 - run.first); // On a busy machine, the mock falls behind.
             return run.us ? { ...run, cpu: run.us.gateway / 1000, pace, delay_p50: p50 / 1000, delay_p99: p99 / 1000 } : run;
         };
-        const targets = stage.targets.filter(({ id }) => id !== DIRECT);
+        const [standard, ...peers] = stage.targets.filter(({ id }) => id !== DIRECT);
+        const targets = [await strict(standard), standard, ...peers]; // The two rows of a pair follow each other.
         for (const target of targets) { // This opens its connections to the provider.
             await measure(target, { ...ctx, say() {} });
         }
@@ -37,16 +45,20 @@ export default {
             + "An event's delay is its time from the provider to the client.";
         result.columns = [
             { key: 'cpu', head: 'CPU a turn, ms', digits: 1 },
+            { key: 'ledger_us', head: "ledger's CPU a turn, µs", single: true },
             { key: 'pace', head: 'events/s in a stream', single: true },
             { key: 'first', head: 'first byte, ms', digits: 1, single: true },
             { key: 'delay_p50', head: 'delay p50, ms', digits: 1, single: true },
             { key: 'delay_p99', head: 'delay p99, ms', digits: 1, single: true, tail: true },
         ];
         result.rows = await alternating(ctx, targets.map((target) => ({ ...target, measure: () => measure(target) })));
+        result.notes.push('Strict: the organisation has the strict ceiling, so a turn holds its worst case from the start');
         noteShares(result, HOLDFAST, ['nginx']);
         noteRuns(result);
     },
     judge(result) {
         judge(result, `CPU for a whole turn: at most 1.05 times ${OLD_NAME}'s`, ratios(result, HOLDFAST, OLD, 'cpu'), { most: 1.05 });
+        judge(result, "CPU for a whole turn under the strict ceiling: at most 1.05 times the standard ceiling's",
+            ratios(result, `${HOLDFAST}, strict`, HOLDFAST, 'cpu'), { most: 1.05 });
     },
 };
