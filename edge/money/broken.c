@@ -107,7 +107,8 @@ void edge_broken_learn(const struct edge_try *t, const struct edge_answer *a,
     if (edge_answer_lacks_cache(t, a, units)) {
         if (is_providers_break(a))
             edge_cached_note_break(cached, use, a->output->sent_ms, a->until_ms);
-    } else if (!a->is_error && had_one_round(t, a)) {
+    } else if (!a->is_error && edge_units_input(units) > 0 && had_one_round(t, a)) {
+        /* Only a report with input can show a cache miss. A failed call may report zeros. */
         edge_cached_note_report(cached, use, tokens, a->whole, a->output->sent_ms);
     }
 }
