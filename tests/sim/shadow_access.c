@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The shadow's lists of models and blocks for orgs, teams and members, as docs/guides/people.md states them.
- * No model in these streams has a slash.
  */
 #include "shadow.h"
 
@@ -146,13 +145,23 @@ void shadow_access_take(struct shadow_org *o, const struct proto_command *c)
     }
 }
 
+/* A pattern may also match the text after any slash. An entry without `*` must be the whole name. */
+static bool matches(const char *entry, const char *name)
+{
+    char after_slash[sizeof(struct shadow_bars) + 2];
+    (void)snprintf(after_slash, sizeof after_slash, "*/%s", entry);
+    if (fnmatch(entry, name, 0) == 0)
+        return true;
+    return strchr(entry, '*') && fnmatch(after_slash, name, 0) == 0;
+}
+
 static bool has(const char *list, struct proto_str model)
 {
     char entries[sizeof(struct shadow_bars)], *rest = entries;
     const struct shadow_name name = shadow_name_of(model);
     (void)snprintf(entries, sizeof entries, "%s", list);
     while (rest && model.n > 0)
-        if (fnmatch(strsep(&rest, ","), name.s, 0) == 0)
+        if (matches(strsep(&rest, ","), name.s))
             return true;
     return false;
 }

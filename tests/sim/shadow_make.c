@@ -139,6 +139,26 @@ static const char *const envs[] = {"", "", "prod", "dev"};
 static const char *const aliases[] = {"", "", "fast", "fast", "model-a", "*", "us/fast"};
 static const char *const agents[] = {"", "", "bot"};
 
+/* These seeds have models of OpenRouter. Seeds of batches reach level 18 early. */
+static bool of_openrouter(void)
+{
+    return of_batches();
+}
+
+/* Some of these names only resemble a row of OpenRouter. */
+static struct proto_str or_openrouter_row(struct proto_str model)
+{
+    static const char *const rows[] = {"openrouter/lab/model-a", "openrouter/lab/model-a",
+                                       "openrouter/lab/model-a@fast", "openrouter/model-a",
+                                       "other/lab/model-a"};
+    return of_openrouter() && one_in(2) ? pick(rows, 5) : model;
+}
+
+static struct proto_str or_called_name(struct proto_str model)
+{
+    return of_openrouter() && one_in(2) ? proto_str_of("lab/model-a") : model;
+}
+
 /* Fallback and tool models. Some have only an alias. */
 static struct proto_str other_models(uint64_t n)
 {
@@ -237,7 +257,7 @@ static void make_reserve(unsigned org)
     v->candidates.n = 1 + (uint32_t)(one_in(2) ? rnd(4) : 0);
     for (uint32_t i = 0; i < v->candidates.n; i++) {
         v->candidates.e[i] = (struct proto_candidate){.model = pick(models, 6), .amount = amount()};
-        v->candidates.e[i].model = with_date(v->candidates.e[i].model);
+        v->candidates.e[i].model = or_openrouter_row(with_date(v->candidates.e[i].model));
         v->candidates.e[i].amount = near_credit(org, v->candidates.e[i].amount);
         if (i > 0 && v->candidates.e[i].amount < 0)
             v->candidates.e[i].amount = 0;
@@ -508,7 +528,7 @@ static void make_budget(unsigned org)
     }
     v->downgrade_to = proto_str_of("");
     if (v->mode == PROTO_MODE_auto_downgrade && !one_in(20))
-        v->downgrade_to = proto_str_of(one_in(3) ? "fast" : models[1 + rnd(4)]);
+        v->downgrade_to = or_called_name(proto_str_of(one_in(3) ? "fast" : models[1 + rnd(4)]));
     if (v->mode == PROTO_MODE_throttle) {
         v->rpm = 1 + (uint32_t)rnd(3);
         v->soft_limit = v->limit / 4;
@@ -536,7 +556,7 @@ static void make_budget(unsigned org)
     if (time_goes_back() && v->budget)
         v->window = (uint8_t)o->budget[v->budget].window;
     if (v->scope == PROTO_SCOPE_model && one_in(2))
-        v->selector = with_date(proto_str_of(one_in(2) ? "model-a" : "fast"));
+        v->selector = or_called_name(with_date(proto_str_of(one_in(2) ? "model-a" : "fast")));
     if (v->budget && one_in(3)) /* window, limit, status */
         v->given = (uint32_t)rnd(1 << 9) & (1 << 4 | 1 << 5 | 1 << 8);
     if (later_field(11) && one_in(4))
@@ -582,7 +602,8 @@ static void add_target(struct proto_limit_put *v)
         return;
     v->scope = one_in(2) ? PROTO_SCOPE_model : PROTO_SCOPE_provider;
     v->subject = 0;
-    v->selector = pick_name(v->scope == PROTO_SCOPE_model ? subjects : subjects + 2, 3);
+    v->selector =
+        or_called_name(pick_name(v->scope == PROTO_SCOPE_model ? subjects : subjects + 2, 3));
 }
 
 /* Small ones: a minute sees about ten reserves. */
@@ -678,7 +699,7 @@ void make_key(unsigned org)
         c.body.key_create.env = pick_name(envs, 4);
         c.body.key_create.expires_us = one_in(6) ? w.clock_us + 20 * DAY : 0;
         c.body.key_create.models.n = one_in(4);
-        c.body.key_create.models.e[0].model = proto_str_of("model-a");
+        c.body.key_create.models.e[0].model = or_called_name(proto_str_of("model-a"));
     } else if (one_in(3)) {
         c = command(PROTO_CMD_key_set, org, w.operator);
         c.body.key_set = (struct proto_key_set){.key = any_key(org) + one_in(10),

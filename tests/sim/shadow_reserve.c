@@ -5,6 +5,7 @@
 #include "shadow_binding.h"
 #include "shadow_children.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 
 static const char *const models[SHADOW_MODELS] = {"model-a",      "model-b",    "model-c",
@@ -33,6 +34,27 @@ struct proto_candidate shadow_plain(const struct proto_reserve *c, uint32_t i)
         v.price = before_option(v.price);
     }
     return v;
+}
+
+/* From level 18 on, openrouter/VENDOR/MODEL is also called VENDOR/MODEL. Returns that name, or an
+ * empty text. */
+static struct proto_str called_name(const struct shadow *s, struct proto_str model)
+{
+    const struct shadow_name name = shadow_name_of(model);
+    const uint32_t prefix = sizeof "openrouter/" - 1;
+    if (shadow_level(s) < 18 || fnmatch("openrouter/*/*", name.s, 0) != 0)
+        return proto_str_of("");
+    return (struct proto_str){model.p + prefix, model.n - prefix};
+}
+
+/* Returns the reserve as lists, budgets and limits see it. The called name chooses no price. */
+static struct proto_reserve with_called_names(const struct shadow *s, const struct proto_reserve *c)
+{
+    struct proto_reserve call = *c;
+    for (uint32_t i = 0; i < c->candidates.n; i++)
+        if (c->candidates.e[i].price.n == 0)
+            call.candidates.e[i].price = called_name(s, c->candidates.e[i].model);
+    return call;
 }
 
 static uint32_t priced(const struct shadow *s, uint32_t version, struct proto_str model)
@@ -116,7 +138,8 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
     const struct shadow_org *o = &s->org[org];
     bool free = (c->flags & PROTO_RESERVE_FREE) != 0, named = c->candidates.e[0].model.n > 0;
     const bool tool = (c->flags & PROTO_RESERVE_TOOL) != 0;
-    const struct proto_candidate asked = shadow_plain(c, 0);
+    const struct proto_reserve call = with_called_names(s, c);
+    const struct proto_candidate asked = shadow_plain(&call, 0);
     if ((named || !free) && !shadow_key_allows(s, &o->key[key], ch->child, &asked))
         return PROTO_MODEL_NOT_ALLOWED;
     const unsigned owner = named || !free ? shadow_access_lacks(o, key, &asked) : 0;
@@ -145,7 +168,7 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
             ch->model[i] = priced(s, c->price_version, c->like);
         if (tool)
             ch->model[i] = SHADOW_TOLD;
-        const struct proto_candidate known = shadow_plain(c, i);
+        const struct proto_candidate known = shadow_plain(&call, i);
         if (((named || !free) && !shadow_key_allows(s, &o->key[key], ch->child, &known)) ||
             (i > 0 && shadow_access_lacks(o, key, &known)))
             code = PROTO_MODEL_NOT_ALLOWED;
@@ -168,17 +191,27 @@ static unsigned consider(struct shadow *s, unsigned org, uint32_t key,
                          struct proto_result *r)
 {
     int64_t amount = (int64_t)shadow_with_fee(s->org[org].fee_ppm, c->candidates.e[i].amount);
+    const struct proto_reserve call = with_called_names(s, c);
     ch->chosen = i;
-    if (!shadow_collect(s, org, key, c, i, ch->line, &ch->n))
+    if (!shadow_collect(s, org, key, &call, i, ch->line, &ch->n))
         return PROTO_QUOTA_EXCEEDED;
     shadow_rates(s, org, key, c, ch->rate, &ch->rates);
-    if (!shadow_target_rates(s, org, key, c, i, ch->replaced, ch->rate, &ch->rates))
+    if (!shadow_target_rates(s, org, key, &call, i, ch->replaced, ch->rate, &ch->rates))
         return PROTO_QUOTA_EXCEEDED;
     unsigned code = shadow_check_tree(s, org, ch->child, ch->line, ch->n, amount, false, r);
     shadow_throttle(ch->line, ch->n, amount, ch->rate, &ch->rates);
     if (code == PROTO_OK)
         code = shadow_rates_check(s, org, c, ch->rate, ch->rates, ch->replaced != NULL, r);
     return code == PROTO_OK ? shadow_afford(s, org, amount, shadow_is_inside(ch->child), r) : code;
+}
+
+static bool is_offered(const struct shadow *s, const struct choice *ch, struct proto_candidate by,
+                       int64_t amount, bool refused)
+{
+    if (shadow_may_replace(ch->line, ch->n, &by, amount, refused))
+        return true;
+    by.model = called_name(s, by.model);
+    return by.model.n > 0 && shadow_may_replace(ch->line, ch->n, &by, amount, refused);
 }
 
 /* The table of modes: the cheaper models come first where a soft limit asks for them, or where the
@@ -191,8 +224,7 @@ static unsigned choose(struct shadow *s, unsigned org, uint32_t key, const struc
     unsigned asked = consider(s, org, key, c, 0, ch, r);
     int64_t amount = (int64_t)shadow_with_fee(s->org[org].fee_ppm, c->candidates.e[0].amount);
     for (uint32_t i = 1; i < c->candidates.n && asked != PROTO_QUOTA_EXCEEDED; i++) {
-        const struct proto_candidate by = shadow_plain(c, i);
-        if (!ch->usable[i] || !shadow_may_replace(ch->line, ch->n, &by, amount, asked != PROTO_OK))
+        if (!ch->usable[i] || !is_offered(s, ch, shadow_plain(c, i), amount, asked != PROTO_OK))
             continue;
         other = *ch;
         if (consider(s, org, key, c, i, &other, &unused) != PROTO_OK)
@@ -429,4 +461,24 @@ void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *wh
     h->digest = *digest;
     h->code = code;
     h->keep_us = shadow_on_clock(s, shadow_id_us(&h->id)) + HOT;
+}
+
+bool shadow_is_used_up(struct shadow *s, const struct proto_reserve *c,
+                       const struct proto_reserved *admitted)
+{
+    const unsigned org = shadow_org_of(&admitted->org);
+    struct proto_reserve call = with_called_names(s, c);
+    const struct proto_candidate model = shadow_plain(&call, admitted->candidate);
+    struct shadow_line line[SHADOW_LINES];
+    unsigned n;
+    if (admitted->child != 0)
+        shadow_child_rename(shadow_child_find(s, org, admitted->child), &call);
+    (void)shadow_collect_model(s, org, admitted->key, &call, &model, NULL, line, &n);
+    for (const struct shadow_line *l = line; l < line + n; l++) {
+        const struct shadow_counter *counter = l->counter;
+        if (counter && l->budget->mode != PROTO_MODE_alert_only && !l->replaced &&
+            counter->spent >= (__int128)l->budget->limit + counter->raised)
+            return true;
+    }
+    return false;
 }

@@ -70,23 +70,3 @@ void shadow_free_budgets(struct shadow *s, struct shadow_hold *h)
     h->counted = paid;
     h->counted_off = 0;
 }
-
-bool shadow_is_used_up(struct shadow *s, const struct proto_reserve *c,
-                       const struct proto_reserved *admitted)
-{
-    const unsigned org = shadow_org_of(&admitted->org);
-    const struct proto_candidate model = shadow_plain(c, admitted->candidate);
-    struct proto_reserve call = *c;
-    struct shadow_line line[SHADOW_LINES];
-    unsigned n;
-    if (admitted->child != 0)
-        shadow_child_rename(shadow_child_find(s, org, admitted->child), &call);
-    (void)shadow_collect_model(s, org, admitted->key, &call, &model, NULL, line, &n);
-    for (const struct shadow_line *l = line; l < line + n; l++) {
-        const struct shadow_counter *counter = l->counter;
-        if (counter && l->budget->mode != PROTO_MODE_alert_only && !l->replaced &&
-            counter->spent >= (__int128)l->budget->limit + counter->raised)
-            return true;
-    }
-    return false;
-}
