@@ -177,3 +177,27 @@ test('F43_the_leads_sign_ins_and_restore_of_db718756_go_on_at_the_highest_level'
     assert.deepEqual([await forget('openai_reporting_key'), await forget('anthropic_reporting_key')], [0, 1]);
     await proveAll(cluster, stored);
 });
+
+for (const { commit: release } of releasesWithLevel(18).slice(0, 1)) {
+    test(`F43_the_ceiling_model_limits_and_blocks_of_${release}_go_on_at_the_highest_level`, async (t) => {
+        const { cluster, stored } = await openFixture(t, release), { keys, orgs, service } = stored, { web } = cluster.made;
+        const [lead, barred] = ['invited lead', 'barred'].map((name) => new Admin(web, service.sessions[name]));
+        const statusOf = async (name, model) => (await call(cluster, keys[name], undefined, chat(model))).status;
+        const unblock = async (key) => (await lead.send('key/set', { key, blocked: false })).status;
+        await start(cluster);
+        await cluster.ctl('cluster', 'upgrade');
+        await startEdge(cluster);
+
+        const conflict = await cluster.tryCtl('org', 'set', '--allow-unpriced', 'yes', '--org', orgs.soylent);
+        assert.equal(conflict.json.error.code, 'CEILING_CONFLICT');
+        assert.deepEqual([await statusOf('patterned child', 'small'), await statusOf('patterned child', 'large')], [200, 403]);
+        assert.deepEqual([await statusOf('limited', 'large'), await statusOf('limited', 'large'), await statusOf('limited', 'small')], [200, 429, 200]);
+        assert.deepEqual([await unblock('lead-blocked'), await unblock('admin-blocked')], [200, 403]);
+        assert.equal((await barred.send('key/create', { label: 'another' })).status, 403);
+
+        await stranger(web).ok('invite/accept', { token: service.leadInvitation });
+        const joined = await cluster.ctl('member', 'show', '--member', 'next-lead@example.com', '--org', orgs.soylent);
+        assert.deepEqual([joined.lead, joined.finance], [true, true]);
+        await proveAll(cluster, stored);
+    });
+}

@@ -18,11 +18,12 @@ async function oauth(w, path, form) {
     return json;
 }
 
-async function signIn(w, person, name) {
+/** Signs a member in from a terminal. fixture.json lists the key under `name`. */
+export async function signIn(w, org, person, name) {
     const grant = await oauth(w, 'device_authorization', { device_name: 'laptop' });
     await person.ok('terminal/confirm', { ticket: grant.verification_uri.split('ticket=')[1], code: grant.user_code });
     const { access_token: apiKey } = await oauth(w, 'token', { grant_type: DEVICE_GRANT, device_code: grant.device_code });
-    w.keys[name] = { org: w.orgs.tyrell, api_key: apiKey };
+    w.keys[name] = { org: w.orgs[org], api_key: apiKey };
 }
 
 export async function leadService(w) {
@@ -38,8 +39,8 @@ export async function leadService(w) {
     await tyrell(`member set --member ${finance.email} --finance yes`);
     await tyrell('settings set --members-see own');
 
-    await signIn(w, dev, 'signed in');
-    await signIn(w, dev, 'signed out');
+    await signIn(w, 'tyrell', dev, 'signed in');
+    await signIn(w, 'tyrell', dev, 'signed out');
     await oauth(w, 'revoke', { token: w.keys['signed out'].api_key });
     await w.send(settle(await hold(w, null, 'signed in', { amount: CENT })));
     await w.send(reserve(w, 'signed in'), 'REQUEST_EXCEEDS_BUDGET');

@@ -7,11 +7,12 @@ import { dirname, join } from 'node:path';
 import { Cluster } from '../e2e/lib/cluster.mjs';
 import { temporary } from '../e2e/lib/place.mjs';
 import { environment } from '../e2e/lib/receivers.mjs';
-import { Clock, adoptJournals, oldPrograms } from '../e2e/lib/released.mjs';
+import { Clock, adoptJournals, moveArchiveMark, oldPrograms } from '../e2e/lib/released.mjs';
 import { FLAG, nodesAgree, readLog } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { AGENT_READS } from './agents.mjs';
 import { BUDGET_READS } from './budgets.mjs';
+import { CEILING_READS } from './ceiling.mjs';
 import { Direct } from './direct.mjs';
 import { history } from './history.mjs';
 import { LATER_READS } from './later.mjs';
@@ -187,7 +188,7 @@ async function answers(w) {
         ...'team key customer user agent session env model provider'.split(' ').map((by) => `usage ${span} --by ${by}`)]) {
         await ask('acme', words);
     }
-    const readsFromLevel = [[7, SERVICE_READS], [9, LATER_READS], [12, AGENT_READS], [15, BUDGET_READS], [17, LEAD_READS]];
+    const readsFromLevel = [[7, SERVICE_READS], [9, LATER_READS], [12, AGENT_READS], [15, BUDGET_READS], [17, LEAD_READS], [18, CEILING_READS]];
     for (const [org, words] of readsFromLevel.filter(([level]) => w.level >= level).flatMap(([, reads]) => reads)) {
         await ask(org, words.replaceAll('YEAR', YEAR));
     }
@@ -241,6 +242,7 @@ async function prove(w, head) {
 
 function pack(dir, file) {
     adoptJournals(join(dir, 'data/edge-1'), '');
+    moveArchiveMark(dir, 'archive');
     const names = readdirSync(dir).filter((name) => !/\.(log|shim)$/.test(name));
     const tar = execFileSync('tar', ['-c', '--sparse', '--sort=name', '--owner=0', '--group=0', '--numeric-owner', '-C', dir, ...names],
         { maxBuffer: 1 << 28 });

@@ -19,7 +19,7 @@ async function ledger(w, ...args) {
     assert.equal(status, 0, stderr);
 }
 
-/** All nodes restore one backup. The archive must still be empty, because the restored cluster refuses the old one's. */
+/** All nodes restore one backup. The archive must still be empty, because before 0.22.0 a restored cluster refuses the old one's. */
 export async function restoreAndMove(w) {
     const { cluster } = w, backup = join(w.scratch, 'early backup'), { uuid } = await w.ctl(null, 'uuid');
     await ledger(w, 'backup', 1, '--to', backup);

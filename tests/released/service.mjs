@@ -16,6 +16,7 @@ import { chat } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { agentService, nameProvidersKey, outages } from './agents.mjs';
 import { budgetService } from './budgets.mjs';
+import { ceilingService } from './ceiling.mjs';
 import { CENT, HOUR_US, about, hold, release, settle, units } from './holds.mjs';
 import { laterService } from './later.mjs';
 import { leadService } from './leads.mjs';
@@ -197,6 +198,9 @@ export async function paidService(w) {
     await w.ctl(null, 'service revoke --service courier');
     const receivers = await startReceivers(w, cluster);
     addCourier(cluster, 1, receivers, 10_000);
+    if (w.level >= 18) {
+        appendFileSync(conf, '[web]\noperator_org = soylent\n');
+    }
     await w.startEdge();
 
     const owner = await members(w, web);
@@ -216,6 +220,9 @@ export async function paidService(w) {
     }
     if (w.level >= 17) {
         await leadService(w);
+    }
+    if (w.level >= 18) {
+        await ceilingService(w, receivers.relay);
     }
     await cluster.endEdge(1);
     if (w.has('child_create')) {

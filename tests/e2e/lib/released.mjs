@@ -56,6 +56,15 @@ export function adoptJournals(dir, bootId = readFileSync('/proc/sys/kernel/rando
     }
 }
 
+/** From 0.22.0 on, a node notes its archive's path, and ignores the note of another path. This sets the path of a fixture's node 3. */
+export function moveArchiveMark(dir, archive) {
+    const path = join(dir, 'data/node-3/ARCHIVED');
+    if (existsSync(path)) {
+        const [firstEntry] = readFileSync(path, 'utf8').split(' ');
+        writeFileSync(path, `${firstEntry} ${archive}\n`);
+    }
+}
+
 /** Gives every address in the configuration a free port, and the edges the cluster's provider. */
 async function movePorts(cluster) {
     const paths = readdirSync(cluster.dir).filter((name) => name.endsWith('.conf')).map((name) => join(cluster.dir, name));
@@ -98,6 +107,7 @@ export async function openFixture(t, release, { bin, later } = {}) {
     await cluster.startMock();
     await movePorts(cluster);
     adoptJournals(join(cluster.dir, 'data/edge-1'));
+    moveArchiveMark(cluster.dir, join(cluster.dir, 'archive'));
     const clock = new Clock(cluster);
     clock.set(later ?? stored.stopped);
     if (later || !certificatesHold(cluster)) {

@@ -45,6 +45,11 @@ entra_tenant = t\nentra_client_id = c\nentra_client_secret_file = stripe.key\n`,
     },
 });
 
+/** Only for a release that knows [outbound]. A program that ignores a section seems to know every key in it. */
+export const outboundSection = (cluster) => ({
+    'edge-1.conf': { reader: check(cluster, 'holdfast-edge', 'edge-1.conf'), sections: bare('outbound') },
+});
+
 /** The keys that the section has in the text. */
 function keysIn(text, section) {
     const bodies = text.split(/^\[/m).filter((part) => part.startsWith(`${section}]`));

@@ -6,7 +6,7 @@ import { Cluster } from '../../e2e/lib/cluster.mjs';
 import { environment } from '../../e2e/lib/receivers.mjs';
 import { oldPrograms, openFixture } from '../../e2e/lib/released.mjs';
 import { Commands } from './commands.mjs';
-import { firstSections, gatherConfig, serviceSections } from './config.mjs';
+import { firstSections, gatherConfig, outboundSection, serviceSections } from './config.mjs';
 import { gatherDocuments } from './documents.mjs';
 import { gatherHelp } from './help.mjs';
 import { Names } from './list.mjs';
@@ -27,6 +27,9 @@ async function secondPart(t, commands, candidates) {
     await tour.start();
     await tour.tenants();
     await gatherConfig(names, cluster, serviceSections(cluster), candidates);
+    if (names.has('flags holdfastctl setup', '--proxy')) {
+        await gatherConfig(names, cluster, outboundSection(cluster), candidates);
+    }
     await tour.operator();
     await tour.setUp();
     const first = (await openFixture(t, 'b675346', { bin: cluster.bin })).cluster;

@@ -50,6 +50,7 @@ export async function gatherEdge(names, cluster, keys) {
         '/v1/responses/compact': input,
         '/v1/moderations': input,
         '/v1/images/generations': { model: 'picture', prompt: 'hi' },
+        '/v1/images/edits': { model: 'picture', prompt: 'hi', images: [{ image_url: 'data:image/png;base64,AAAA' }] },
         '/v1/audio/speech': { model: 'voice', input: 'hi', voice: 'alloy' },
     }).filter(([one]) => served(`POST ${one}`))) {
         await call(`POST ${path}`, path, { body });

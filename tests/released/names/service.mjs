@@ -20,6 +20,7 @@ import { until } from '../../e2e/lib/wait.mjs';
 import { nameProvidersKey } from '../agents.mjs';
 import { gatherChildren, gatherOrgFile, gatherProviders } from './agents.mjs';
 import { gatherBatches, gatherLaterApis, gatherLitellm } from './apis.mjs';
+import { gatherCeiling, gatherRestoredMachine } from './ceiling.mjs';
 import { gatherDailyJob, gatherLaterBudgets, gatherLaterPages } from './daily.mjs';
 import { addAnswer, ask, gatherMetrics } from './http.mjs';
 import { gatherLeads, gatherLostMachine, gatherTerminalSignIn } from './leads.mjs';
@@ -35,6 +36,7 @@ export class ServiceTour {
         this.ctl = commands.ctl.bind(commands);
         this.hasDailyJob = this.names.has('commands', 'holdfastctl daily');
         this.hasLeads = this.names.has('flags holdfastctl member set', '--lead');
+        this.hasCeiling = this.names.has('flags holdfastctl org set', '--ceiling');
     }
 
     write(name, text) {
@@ -206,6 +208,9 @@ export class ServiceTour {
             await each(orgs, gatherLeads);
             await gatherTerminalSignIn(this, orgs[1]);
         }
+        if (this.hasCeiling) {
+            await each(orgs, gatherCeiling);
+        }
         for (const { send, name } of orgs) {
             await cluster.ctl('org', 'create', '--name', `${name}-gone`);
             await send(`org delete --org ${name}-gone --confirm ${name}-gone`);
@@ -251,6 +256,9 @@ export class ServiceTour {
         await this.ctl(`setup --dir machine ${FREE_PORTS.join(' ')}`);
         if (this.hasDailyJob) {
             await gatherDailyJob(this);
+        }
+        if (this.hasCeiling) {
+            await gatherRestoredMachine(this);
         }
         await each(['grow --dir machine --hosts 127.0.0.1,127.0.0.2,127.0.0.3',
             'add-edge --dir machine --host 127.0.0.4', 'certs renew --dir machine', 'expose --dir machine --host localhost --listen 127.0.0.1'], this.ctl);
