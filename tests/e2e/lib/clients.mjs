@@ -24,6 +24,8 @@ const PRICE = priced({
     cache_creation_input_token_cost_above_1hr: '6e-6', cache_creation_input_token_cost_above_1hr_above_200k_tokens: '12e-6',
     search_context_cost_per_query: { search_context_size_high: '0.01' }, max_input_tokens: 200000, max_output_tokens: 64000,
 });
+// The mock that breaks its streams has no prompt cache, so a repeated request gets no lower price.
+const UNCACHED = { ...PRICE, cache_read_input_token_cost: PRICE.input_cost_per_token };
 // Its input is almost free. So every client's first hold is $0.015, and the budget has no room for a second.
 const ENDLESS = { ...priced({ input_cost_per_token: '1e-9', output_cost_per_token: '15e-6' }), max_output_tokens: 64000 };
 const ROOM_FOR_ONE = '0.02';
@@ -64,7 +66,7 @@ export class Trial {
             route(model, mocks.at(-1).providerUrl);
         }
         await cluster.startAll();
-        await importPrices(cluster, { [SONNET]: PRICE, [SONNET_HELD_WHOLE]: PRICE, model: PRICE, broken: PRICE, endless: ENDLESS });
+        await importPrices(cluster, { [SONNET]: PRICE, [SONNET_HELD_WHOLE]: PRICE, model: PRICE, broken: UNCACHED, endless: ENDLESS });
         const acme = await Tenant.create(cluster, 'acme', { deposit: '100' });
         const trial = Object.assign(new Trial(), { cluster, acme, billFile, mocks, key: (await acme.key('rich')).api_key });
         trial.poorKey = await trial.keyWith('0.0001');
