@@ -27,10 +27,10 @@ async function emulatedPrograms() {
     const bin = join(place, 'bin'), glibc = join(place, 'glibc');
     [bin, unpacked, join(glibc, 'lib/aarch64-linux-gnu')].forEach((dir) => mkdirSync(dir, { recursive: true }));
     await run('tar', ['-xf', packageOf('-linux-arm64.tar.gz'), '--strip-components=1', '-C', unpacked], SLOW);
-    // The tar file must bring every other library.
+    // The system has only glibc and the C++ runtime. The tar file must bring every other library.
     const library = (name) => join(system, 'usr/lib/aarch64-linux-gnu', name);
     symlinkSync(library('ld-linux-aarch64.so.1'), join(glibc, 'lib/ld-linux-aarch64.so.1'));
-    for (const name of ['libc.so.6', 'libm.so.6', 'libresolv.so.2']) {
+    for (const name of ['libc.so.6', 'libm.so.6', 'libresolv.so.2', 'libstdc++.so.6', 'libgcc_s.so.1']) {
         symlinkSync(library(name), join(glibc, 'lib/aarch64-linux-gnu', name));
     }
     // Some kernels for arm64 have large pages, and 39 bits of address space: less than the ledger's usual map.
