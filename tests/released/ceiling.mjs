@@ -10,7 +10,7 @@ import { signIn } from './leads.mjs';
 
 const RESERVE_GROWS = 4, COST_HOLD = 3; // proto/command.h
 
-/** [org, command] of the answers that fixture.json keeps about this part. */
+/** The commands whose output is saved in fixture.json, as pairs of an org and a command. */
 export const CEILING_READS = ['limit list', 'child list', 'hold list', 'member list', 'invite list --all', 'alert list',
     'usage --since YEAR-03-01 --until YEAR-04-01 --by team'].map((words) => ['soylent', words]);
 

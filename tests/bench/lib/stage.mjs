@@ -54,7 +54,7 @@ const directTarget = (provider) => ({ id: DIRECT, name: 'the provider directly',
 const holdfastTarget = (id, name, web, provider) => ({ id, name, web, url: web.cluster.edgeUrl(1), ca: web.tls.ca, key: web.key,
     pids: () => ({ gateway: web.edge.pid, provider: provider.pid, ...web.nodePids() }) });
 
-/** A further row for the same gateway. more: what differs, such as the key. */
+/** Returns a copy of the target for another row. `how` is appended to its name, and `more` overrides fields such as the key. */
 export const variant = (target, how, more) => ({ ...target, id: `${target.id}, ${how}`, name: `${target.name}, ${how}`, ...more });
 
 /**

@@ -10,7 +10,7 @@ import { DIRECT, HOLDFAST, setStage, variant } from '../lib/stage.mjs';
 const BYTES = 200_000;
 const INTERVAL_MS = 14;
 
-/** The same edge and ledger, for an organisation with the strict ceiling. */
+/** Creates an organisation with the strict ceiling, and returns a target that calls the same edge with its key. */
 async function strict(target) {
     const { tenant, key } = await target.web.org('strict');
     await tenant.ctl('org', 'set', '--ceiling', 'strict', '--provisional-prices', 'no');
