@@ -1,4 +1,11 @@
-/* SPDX-License-Identifier: Apache-2.0 */
+/* SPDX-License-Identifier: Apache-2.0
+ * A stream keeps its highest counts, and only a report with `iterations` can lower them. Cached or
+ * reasoning tokens that are reported separately are added, as are tokens that appear only in the
+ * total. If the provider does not count searches, each `web_search_call` is one, except `open_page`
+ * and `find_in_page`.
+ *
+ * At OpenRouter, `completion_tokens` is the total output even if `reasoning_tokens` is higher.
+ */
 #include "edge/dialect/usage.h"
 
 #include "edge/dialect/json.h"

@@ -1,4 +1,7 @@
-/* SPDX-License-Identifier: Apache-2.0 */
+/* SPDX-License-Identifier: Apache-2.0
+ * In Responses and Chat Completions, a text file is wrapped in <file name="NAME"> tags. A named CSV
+ * or TSV file stays a file in Responses, because OpenAI reads only its first rows.
+ */
 #include "edge/translate/attachments.h"
 
 #include "edge/dialect/data.h"

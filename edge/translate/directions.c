@@ -1,5 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Takes a request from the reader of the client's API to the writer of the provider's (prompt.h).
+ *
+ * Even a strict translation drops these silently: foreign reasoning, betas, unsupported cache
+ * marks, item IDs and statuses, earlier citations and annotations, `client_metadata`, `include`,
+ * `stream_options`, `max_tool_calls`, `reasoning.context` and `clear_thinking` edits. A chat also
+ * loses `thinking.display` and `reasoning.summary`. Only OpenAI and Azure keep the tier
+ * `standard_only`, and `safety_identifier` in a chat.
+ *
+ * A strict translation may also be retried without a rejected `reasoning_effort`, `verbosity`,
+ * `reasoning_content`, `metadata`, `user`, `prompt_cache_key`, summary, deferred tool or cache
+ * mark.
+ *
+ * For OpenAI and Azure, a missing `prompt_cache_key` is generated per conversation if the call
+ * specifies a session, or is a Messages request with a system prompt or tools.
  */
 #include "edge/dialect/body.h"
 #include "edge/translate/prompt.h"

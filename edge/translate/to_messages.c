@@ -1,5 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Writes a prompt as a request of Anthropic's messages. The conversation is in turns.c.
+ *
+ * `reasoning_effort` and a `json_schema` go into `output_config`, and `minimal` effort becomes
+ * `low`. A reasoning summary becomes `thinking.display: summarized`. `json_object` becomes an
+ * instruction at the end of the system prompt. `verbosity`, unknown efforts and blank stop
+ * sequences are dropped.
+ *
+ * Most models reject `temperature` together with `top_p`. The edge drops `top_p` if it is 1 or the
+ * temperature is 0, and otherwise drops a temperature of 1.
+ *
+ * Tool parameters without a type become an object. A `user` that contains '@', starts with '+' or
+ * exceeds 256 bytes is replaced by its SHA-256 hash.
  */
 #include "edge/translate/prompt.h"
 #include "proto/hash.h"

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Writes a prompt as a request of OpenAI's responses. The provider stores nothing, so the model's
  * reasoning comes encrypted, and the client sends it back (carried.h).
+ *
+ * The output limit is raised to at least 16 tokens. `thinking.display: summarized` becomes
+ * `reasoning.summary`, and earlier text that precedes a tool call is marked as commentary.
  */
 #include "edge/translate/attachments.h"
 #include "edge/translate/call_ids.h"

@@ -2,6 +2,9 @@
  * Writes the blocks of a prompt as Anthropic's turns. System messages at the start become `system`.
  * Blocks of one role that follow each other become one turn, and the results of tools are the
  * user's. Texts of white space alone are left out, because the provider refuses them.
+ *
+ * An empty user turn becomes "(empty)". Tool arguments that are not a JSON object become {} if
+ * empty, and otherwise {"INVALID_JSON": "..."}. The `detail` of an image is omitted.
  */
 #include "edge/dialect/body.h"
 #include "edge/translate/call_ids.h"

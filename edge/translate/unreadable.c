@@ -1,4 +1,8 @@
-/* SPDX-License-Identifier: Apache-2.0 */
+/* SPDX-License-Identifier: Apache-2.0
+ * If one image is too large, damaged or in an unsupported format, all earlier images are replaced,
+ * and likewise for files. In a chat, a message directly after a tool result counts as part of that
+ * result.
+ */
 #include "edge/translate/unreadable.h"
 
 #include "edge/dialect/find.h"

@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What providers document about prices that a catalogue may lack. docs/providers/catalogues.md
  * has the same table.
+ *
+ * The cache factors come from Anthropic's price list, OpenAI's guide to prompt caching, the notes
+ * of genai-prices, and public reports of Alibaba's bills. The priority factors for GPT are the
+ * highest in LiteLLM's map, except one entry for gpt-5-nano. Google states 75 to 100% more for
+ * priority, and the factor for Grok comes from public reports of xAI's terms.
  */
 #include "proto/prices/import.h"
 

@@ -4,6 +4,8 @@
  *
  * An entry of pricing.overrides has other prices for calls above `min_prompt_tokens`, or for certain
  * hours. A row has no hours, so it gets the highest price that a call of each length can meet.
+ *
+ * An update never lowers an output limit by more than half, because limits differ between hosts.
  */
 #include "proto/prices/import.h"
 #include "proto/text/each.h"
