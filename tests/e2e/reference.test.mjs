@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The pages of docs/reference say what the code says. With HOLDFAST_WRITE_DOCS=1, this test writes them again.
+// The reference tables say what the code says. With HOLDFAST_WRITE_DOCS=1, this test writes them again.
 // lib/reference.mjs tells which parts of a page are generated.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { portOf, scrape, startMetered } from './lib/metered.mjs';
 import { root } from './lib/place.mjs';
-import { adminApi, adminPaths, alertRules, api, commands, configuration, errors, limits, logEvents, metrics, options } from './lib/reference.mjs';
+import { adminApi, adminPaths, alertRules, api, commands, configuration, errors, limits, logEvents, metrics, monitoring, options } from './lib/reference.mjs';
 
 async function compare(name, generate) {
     const path = join(root, 'docs/reference', `${name}.md`);
@@ -28,6 +28,7 @@ test('F47_the_reference_has_every_option', () => compare('options', options));
 test('F47_the_reference_has_the_fields_of_every_admin_path', () => compare('admin-paths', adminPaths));
 test('F48_the_reference_has_the_logged_warnings_and_errors', () => compare('log-events', logEvents));
 test('F48_the_reference_has_every_alert_rule', () => compare('alert-rules', alertRules));
+test('F48_monitoring_lists_every_health_warning_and_status_field', () => compare('../operate/monitoring', monitoring));
 
 test('F48_every_figure_is_explained_and_every_explained_one_is_there', async (t) => {
     const cluster = await startMetered(t);

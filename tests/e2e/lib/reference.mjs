@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// The generator of docs/reference. Each function takes a page's text, and returns it as the code says it should be.
+// The generator of docs/reference, and of the tables in docs/operate/monitoring.md.
+// Each function takes a page's text, and returns it as the code says it should be.
 // reference.test.mjs compares or writes the result. A page has these kinds of generated parts:
 // - a table, or a series of sections, between <!--generated:NAME--> and <!--end-->;
 // - a number before <!--FILE:CONSTANT--> or <!--FILE:CONSTANT:UNIT-->;
-// - the second column of the rows of errors and of numeric configuration keys. The code has no descriptions of these,
-//   so their rows are written by hand, and a missing row is an error.
+// - the second column of the rows of errors, numeric configuration keys and health warnings. The code has no
+//   descriptions of these, so their rows are written by hand, and a missing row is an error.
 // The meanings in the tables of log events are written by hand, too. They are kept, and a new event gets an empty one.
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { code, constant, evaluate, spoken } from './constants.mjs';
+import { namedKeys, numericKeys } from './config-keys.mjs';
+import { code, constant, spoken } from './constants.mjs';
 import { eventsOf } from './log-events.mjs';
 import { manOf } from './man.mjs';
 import { program, root } from './place.mjs';
@@ -43,6 +45,9 @@ function withBlocks(page, name, blocks) {
 }
 
 const withTable = (page, name, head, rows) => withBlocks(page, name, [table(head, rows)]);
+
+/** The names in the first cells of all rows. */
+const rowNames = (text) => all(text, /^\| (`[^|]*) \|/gm).flatMap((cell) => all(cell, /`([^`]+)`/g));
 
 /** Replaces the second cell of each row for which cellOf(the names in its first cell) has a text. */
 const withSecondCells = (text, cellOf) => text.replaceAll(/^\| (`[^|]*) \|[^|]*\|/gm, (row, first) => {
@@ -113,36 +118,6 @@ export async function options(page) {
 
 // --- configuration ---
 
-/** The section of each file's struct base_conf_number. In config.c, the call of base_conf_ints names it. */
-const SECTIONS = {
-    'edge/base/batches_config.c': 'batches', 'edge/base/people_config.c': 'people', 'edge/courier/config.c': 'courier',
-};
-/** These defaults depend on other settings, so the page describes them. */
-const DERIVED = ['node node id'];
-
-/** Maps "PROGRAM SECTION KEY" to "DEFAULT (LEAST–MOST)". */
-function numericKeys() {
-    const found = new Map();
-    const add = (file, place, ...numbers) => {
-        if (!DERIVED.includes(place)) {
-            const [preset, least, most] = numbers.map((one) => evaluate(file, one));
-            found.set(place, `${preset} (${least}–${most})`);
-        }
-    };
-    for (const file of ['edge/base/config.c', ...Object.keys(SECTIONS)]) {
-        const text = code(file);
-        for (const { 1: key, 2: numbers, index } of text.matchAll(/\{"(\w+)", &[^,]+, ([^}]+)\}/g)) {
-            const section = SECTIONS[file] ?? /base_conf_ints\(conf, "(\w+)"/.exec(text.slice(index))[1];
-            add(file, `edge ${section} ${key}`, ...numbers.split(', '));
-        }
-    }
-    const node = 'ledger/node/config.c';
-    for (const [, section, key, least, most, preset] of code(node).matchAll(/read_\w+\(f, "(\w+)", "(\w+)", ([^,]+), ([^,]+), ([^,]+),/g)) {
-        add(node, `node ${section} ${key}`, preset, least, most);
-    }
-    return found;
-}
-
 /** Each key that the code reads by a literal name is on the page, and each key of the page's tables is in the code. */
 function checkKeys(page) {
     const source = globSync(['{edge,ledger/node}/**/*.c', 'proto/client/*.c', 'proto/base/{outbound,proxy}.c'], { cwd: root }).map(code)
@@ -152,7 +127,7 @@ function checkKeys(page) {
     assert.ok(read.length > 50);
     assert.deepEqual(read.filter((key) => !named.includes(key)), [], 'these keys need a row');
     const byHand = page.replaceAll(/<!--generated:[^]*?<!--end-->/g, '');
-    const stems = all(byHand, /^\| (`[^|]*) \|/gm).flatMap((cell) => all(cell, /`([a-z]\w+)`/g)).map((key) => key.replace(/_\d$/, ''));
+    const stems = rowNames(byHand).filter((key) => /^\w+$/.test(key)).map((key) => key.replace(/_\d$/, ''));
     const known = (key) => source.includes(`"${key}"`) || source.includes(`"${key.replace(/_(env|file)$/, '')}"`);
     assert.deepEqual(stems.filter((key) => !known(key)), ['admin', 'member', 'viewer'], 'only the names of roles are no literals');
 }
@@ -169,17 +144,20 @@ async function withSchemas(page) {
 export async function configuration(before) {
     const page = await withSchemas(before);
     checkKeys(page);
-    const numbers = numericKeys(), written = new Set();
+    const numbers = numericKeys(), written = new Set(), mentioned = new Set();
     let reader;
     const made = page.split(/^(?=#{2,3} )/m).map((part) => {
         reader = /^## (node|edge)\.conf/.exec(part)?.[1] ?? reader;
+        const section = `${reader} ${/^### `\[(\w+)/.exec(part)?.[1]}`;
+        all(part, /`(\w+)`/g).forEach((key) => mentioned.add(`${section} ${key}`));
         return withSecondCells(part, ([key]) => {
-            const place = `${reader} ${/^### `\[(\w+)/.exec(part)?.[1]} ${key}`;
+            const place = `${section} ${key}`;
             written.add(place);
             return numbers.get(place);
         });
     });
     assert.deepEqual([...numbers.keys()].filter((place) => !written.has(place)), [], 'these keys need a row of their own');
+    assert.deepEqual(namedKeys().filter((place) => !mentioned.has(place)), [], 'these keys are missing from their section');
     return made.join('');
 }
 
@@ -304,6 +282,43 @@ export function alertRules(page) {
         message(/summary: "(.*)"/.exec(rule)[1]),
     ];
     return withTable(page, 'rules', ['rule', 'severity', 'after', 'message'], rules.map(row));
+}
+
+// --- monitoring ---
+
+/** The heading and the text below it, up to the next heading of the same level. */
+function sectionOf(page, heading) {
+    const parts = page.split(new RegExp(`^(?=${heading.split(' ')[0]} )`, 'm'));
+    return parts.find((part) => part.startsWith(`${heading}\n`)) ?? assert.fail(`the heading '${heading}' is missing`);
+}
+
+/** Readers search for the quoted messages, so each must be in the code. An ellipsis stands for a variable part. */
+function checkMessages(section) {
+    const files = globSync('{edge,ledger/attention,proto,tools/ctl}/**/*.[ch]', { cwd: root });
+    const source = files.map(code).join('\n').replaceAll(/"\s+"/g, '').toLowerCase();
+    const isKnown = (message) => message.toLowerCase().split('…').every((piece) => source.includes(piece.trim()));
+    assert.deepEqual(all(section, /"([^"]+)"/g).filter((message) => !isKnown(message)), [], 'no program prints these messages');
+}
+
+/** Each field of the tables is in the code, and the tables or the help explain each field in cmd_status.c. */
+function checkStatusFields(section) {
+    const status = code('tools/ctl/cmd_status.c'), listed = rowNames(section);
+    const source = [status, ...['tools/ctl/attention.c', 'proto/admin/health.c', 'proto/admin/restores.c'].map(code)].join('\n');
+    assert.deepEqual(listed.filter((field) => !source.includes(`"${field}"`)), [], 'status does not write these fields');
+    const help = sectionOf(readFileSync(join(root, 'docs/reference/options.md'), 'utf8'), '### holdfastctl status');
+    const explained = [...listed, ...help.match(/\w+/g)];
+    const written = new Set(all(status, /\bout_\w+\(c, (?:c->out|to), "(\w+)"/g));
+    assert.deepEqual([...written].filter((field) => !explained.includes(field)), ['audited'], 'each field needs a row, unless only a terminal shows it');
+}
+
+export function monitoring(page) {
+    const kinds = [...code('proto/message/attention.h').matchAll(/X\(\d+, (\w+), (\w+)\)/g)];
+    const severities = new Map(kinds.map(([, kind, severity]) => [kind, severity]));
+    const warnings = sectionOf(page, '## Health warnings');
+    assert.deepEqual([...new Set(rowNames(warnings))].sort(), [...severities.keys()].sort());
+    checkMessages(warnings);
+    checkStatusFields(sectionOf(page, '## Use status in scripts'));
+    return page.replace(warnings, () => withSecondCells(warnings, ([kind]) => severities.get(kind)));
 }
 
 // --- metrics ---
