@@ -11,6 +11,9 @@
  * Each step continues where a crash has stopped it. If neither the copy nor those files have entry 1,
  * nothing can be executed, so only checksums and terms are checked.
  *
+ * The fetch pauses when disk space runs low, and discards its progress if the disk fills further.
+ * With log retention it happens only once, and keep_hours counts from the fetch.
+ *
  * Runs on a thread of its own beside the running node, and blocks.
  */
 #ifndef HOLDFAST_LEDGER_COPY_HISTORY_H

@@ -7,6 +7,10 @@
  *                                   └─► NAME.drift, which only the operator deletes
  *
  * NAME is the time and the end of the cluster's UUID. The job touches no other name.
+ *
+ * A good backup is deleted only when a newer one has passed its audit and no log entry would be
+ * lost, so the last one before a gap stays. An unaudited backup is deleted when a run needs its
+ * space, unless it is the only copy of an entry.
  */
 #ifndef HOLDFAST_LEDGER_DAILY_JOB_H
 #define HOLDFAST_LEDGER_DAILY_JOB_H

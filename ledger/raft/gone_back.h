@@ -11,6 +11,10 @@
  * that had the receiver's id. A joining node learns which nodes are in the cluster only from the
  * leader's rows.
  *
+ * Detection can fail if the witnesses are down, were replaced, or were killed within a second of
+ * seeing the newer data; if the lost entries were not committed; or if the copy is of a leader and
+ * includes its memory.
+ *
  * Recovery (pump_gone_back.c): A node is in one of three phases.
  *  - SOUND is normal operation. The node enters ASKS if a row shows a term or an entry that its
  *    disk no longer has.
