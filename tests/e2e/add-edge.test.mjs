@@ -32,7 +32,7 @@ async function setUp(t) {
 test('F67_an_edge_on_another_machine_shares_the_budget_until_it_is_removed', async (t) => {
     const machines = await setUp(t), [first, , , added] = machines;
     await first.run();
-    assert.match(await follow(PAGE, 'Add it by hand', machines), /"id":"gpt-4o-mini"/);
+    assert.match(await follow(PAGE, 'Add it manually', machines), /"id":"gpt-4o-mini"/);
     assert.deepEqual(Object.keys(childrenOf(added.started.at(-1).pid)), ['holdfast-edge']);
 
     trust(first.file('certs/web-ca.crt'));

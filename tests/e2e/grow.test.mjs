@@ -55,7 +55,7 @@ test('F67_the_recipe_grows_one_machine_into_three', async (t) => {
     const machines = await threeMachines(t), [first, second] = machines;
     await first.run();
     assert.equal((await first.call()).status, 200);
-    const said = await follow(PAGE, 'Grow by hand', machines);
+    const said = await follow(PAGE, 'Grow manually', machines);
     assert.match(said, /Node +2 has joined[^]*Node +3 has joined[^]*all_well +yes[^]*gpt-4o-mini/);
     assert.deepEqual((await second.ctl('cluster', 'status')).members.map((member) => member.role).sort(), ['leader', 'voter', 'voter']);
 

@@ -83,7 +83,7 @@ test('the_guides_fit_together', { skip: skipWithoutNginx }, async (t) => {
     });
 
     await t.test('three nodes', async () => {
-        await follow('operate/three-machines.md', 'Grow by hand', machines);
+        await follow('operate/three-machines.md', 'Grow manually', machines);
         trust(join(first.home, 'holdfast-ca.crt'));
         for (const baseUrl of [`${url}/api/v1`, edgeOf(2), edgeOf(3)]) {
             await served('openai', PAID_NANOS, baseUrl);
@@ -95,7 +95,7 @@ test('the_guides_fit_together', { skip: skipWithoutNginx }, async (t) => {
 
     await t.test('one more edge', async () => {
         // The page says to leave out --node-host and the restart after grow.
-        for (const line of linesUnder('operate/add-edge.md', 'Add it by hand').filter((one) => !one.includes('systemctl'))) {
+        for (const line of linesUnder('operate/add-edge.md', 'Add it manually').filter((one) => !one.includes('systemctl'))) {
             await say(line.replace(/ --node-host \S+/, ''));
         }
         await served('openai', PAID_NANOS, edgeOf(4));

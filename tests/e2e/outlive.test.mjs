@@ -54,7 +54,7 @@ test('F86_F87_a_cluster_outlives_a_hung_disk_and_all_its_machines', async (t) =>
             rmSync(machineOf(node).dir, { recursive: true, maxRetries: 3 });
             hosts[node - 1] = 4 + node;
             const survivor = machineOf(next(node));
-            for (const line of linesUnder(GUIDE, 'Replace it by hand')) {
+            for (const line of linesUnder(GUIDE, 'Replace it manually')) {
                 const ours = line.replaceAll('machine-3', `machine-${node}`).replaceAll('10.0.0.5', `10.0.0.${4 + node}`)
                     .replace(/--hosts \S+/, `--hosts ${hosts.map((n) => `10.0.0.${n}`)}`);
                 await type(machines, ours, survivor);

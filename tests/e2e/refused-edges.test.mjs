@@ -36,7 +36,7 @@ test('F93_a_refused_edge_is_named_with_the_command_that_helps', async (t) => {
     await first.setup(...FREE_PORTS);
     appendFileSync(first.file('edge.conf'), '[courier]\nallowed = 127.0.0.1\n');
     await first.run();
-    await follow(PAGE, 'Add it by hand', machines);
+    await follow(PAGE, 'Add it manually', machines);
     await first.ctl('channel', 'put', '--label', 'hook', '--kind', 'webhook', '--to', hook.url);
 
     const passDays = (days) => clock.pass(days * DAY_MS, { stepMs: 20 * DAY_MS });
@@ -94,7 +94,7 @@ test('F93_a_refused_edge_is_named_with_the_command_that_helps', async (t) => {
         await assertServes();
     });
 
-    const [renew, ...handOver] = linesUnder(PAGE, 'Renew them by hand');
+    const [renew, ...handOver] = linesUnder(PAGE, 'Renew them manually');
 
     await t.test('the warning before the end', async () => {
         await passDays(780);

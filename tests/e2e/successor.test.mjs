@@ -25,7 +25,7 @@ test('F93_a_restore_is_one_machine_and_then_grow', async (t) => {
     const backup = join(second.home, 'backup/2026-11-22');
     await first.setup(...FREE_PORTS);
     await first.run();
-    await follow(GUIDE, 'Grow by hand', machines);
+    await follow(GUIDE, 'Grow manually', machines);
     trust(first.file('certs/web-ca.crt'));
     await cutPower(replaced);
     await grow(first, '--hosts 127.0.0.1,127.0.0.2,127.0.0.4 --share-ca --force');

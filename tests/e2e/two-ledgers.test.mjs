@@ -61,7 +61,7 @@ test('F99_a_working_majority_does_not_retire_and_the_operator_keeps_either_ledge
     const [first, second, third] = machines;
     await first.setup(...FREE_PORTS);
     await first.run();
-    await follow(GUIDE, 'Grow by hand', machines);
+    await follow(GUIDE, 'Grow manually', machines);
     trust(first.file('certs/web-ca.crt'));
     const atThird = (path, body) => post(edgeUrl(first, '127.0.0.3'), first.key, body, { path, agent: false });
     const oldServes = () => until('the old ledger to serve', async () => await callAt(first, 1) === 200);

@@ -9,6 +9,7 @@ import test, { after } from 'node:test';
 import { fixedChance } from '../chaos/lib/chance.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
+import { linesUnder } from './lib/manual.mjs';
 import { program, root } from './lib/place.mjs';
 import { skipWithoutPostgres, startPostgres } from './lib/postgres.mjs';
 import { Program, run } from './lib/process.mjs';
@@ -40,7 +41,7 @@ const has = (row, wanted) => assert.deepEqual(Object.fromEntries(Object.keys(wan
 
 const page = readFileSync(join(root, 'docs/guides/reports.md'), 'utf8');
 const documented = (words) => [...page.matchAll(/^```\w+\n([^]*?)^```$/gm)].find((block) => block[1].includes(words))[1];
-const rebuildNode1 = documented('holdfast-replay').replaceAll(/ \/\S*\/node\b/g, ' data/node-1');
+const rebuildNode1 = linesUnder('operate/recovery.md', 'Rebuild the usage store').join('\n').replaceAll(/ \/\S*\/node\b/g, ' data/node-1');
 assert.doesNotMatch(rebuildNode1, / \//, 'it removes nothing outside the folder of the cluster');
 const shell = async (script, env) => (await run('bash', ['-e', '-c', script], { cwd: cluster.dir, deadlineMs: 120_000,
     env: { PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_CTL_CONF: '', ...env } })).stdout;

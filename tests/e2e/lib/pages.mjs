@@ -74,8 +74,8 @@ export async function follow(page, heading, machines, at = machines[0]) {
 
 /** Grows to three machines, and adds an edge on a fourth. These machines have no sshd, so it takes the steps by hand. */
 export async function growWithEdge(machines) {
-    await follow('operate/three-machines.md', 'Grow by hand', machines);
-    for (const line of linesUnder('operate/add-edge.md', 'Add it by hand').filter((one) => !one.includes('systemctl'))) {
+    await follow('operate/three-machines.md', 'Grow manually', machines);
+    for (const line of linesUnder('operate/add-edge.md', 'Add it manually').filter((one) => !one.includes('systemctl'))) {
         await type(machines, line.replace(/ --node-host \S+/, ''));
     }
 }

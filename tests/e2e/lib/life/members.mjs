@@ -19,7 +19,7 @@ async function join(life, from, machine, command) {
 
 /** One machine becomes three, and three become five. Node 4 or 5 needs five positions at once. A lone machine may get a new address. */
 export async function grow(life) {
-    const command = section(GUIDE, 'Grow by hand'), from = await signIn(life, life.anyMachine());
+    const command = section(GUIDE, 'Grow manually'), from = await signIn(life, life.anyMachine());
     const wasAlone = life.machines.length === 1;
     if (wasAlone && life.draw.below(2)) {
         from.address = life.newAddress();
@@ -71,7 +71,7 @@ export async function shrink(life) {
 
 /** A machine is lost. Its successor has a new address, or the same one. */
 export async function replace(life) {
-    const command = section(GUIDE, 'Replace it by hand'), lost = life.anyMachine();
+    const command = section(GUIDE, 'Replace it manually'), lost = life.anyMachine();
     await life.lose('replaced', [lost]);
     const successor = life.newMachine(lost.id, life.draw.of([life.newAddress(), life.newAddress(), lost.address]));
     const from = life.anyMachine();
