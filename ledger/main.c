@@ -86,8 +86,8 @@ static void warn_of_owner(const struct args *args, const char *data)
     (void)snprintf(path, sizeof path, "%s/state", data);
     if (owner.st_uid != 0 && stat(path, &st) == 0 && st.st_uid == 0)
         (void)fprintf(stderr,
-                      "%s: warning: these data belong to root, but their folder to another user. "
-                      "If the node runs as that user, first run: chown -R %u:%u %s\n",
+                      "%s: warning: the data belongs to root, but its directory belongs to another "
+                      "user. If the node runs as that user, first run: chown -R %u:%u %s\n",
                       args->path, (unsigned)owner.st_uid, (unsigned)owner.st_gid, data);
 }
 

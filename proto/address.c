@@ -40,18 +40,18 @@ const char *address_read(struct proto_str typed, char out[PROTO_ADDRESS_MAX + 1]
 {
     const struct proto_str s = bare(typed);
     if (s.n > PROTO_ADDRESS_MAX)
-        return "an e-mail address has at most 254 bytes";
+        return "an email address has at most 254 bytes";
     for (uint32_t i = 0; i < s.n; i++) {
         const unsigned char c = (unsigned char)s.p[i];
         if (c > 127)
-            return "an e-mail address must be ASCII; write an international domain as xn--...";
+            return "an email address must be ASCII; write an international domain as xn--...";
         out[i] = (char)(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
     }
     out[s.n] = '\0';
     const char *at = strchr(out, '@');
     if (!at || !is_dotted(out, at, LETTERS "!#$%&'*+-/=?^_`{|}~") ||
         !is_dotted(at + 1, out + s.n, LETTERS "-"))
-        return "expected one e-mail address, as ann@example.com";
+        return "expected one email address, such as ann@example.com";
     return NULL;
 }
 

@@ -56,7 +56,7 @@ static void put_dollars(const struct page *p, const char *name, const char *help
 static void put_statuses(const struct page *p)
 {
     static const char name[] = "holdfast_edge_responses_total";
-    metrics_family(p->t, name, METRICS_COUNTER, "Answers to requests, by HTTP status.");
+    metrics_family(p->t, name, METRICS_COUNTER, "Responses, by HTTP status.");
     for (unsigned s = 100; s < EDGE_METRICS_STATUS_MAX; s++) {
         char text[16];
         int64_t n = SUM(p, status[s]);
@@ -87,7 +87,7 @@ static void put_errors(const struct page *p)
 {
     static const char name[] = "holdfast_edge_errors_total";
     metrics_family(p->t, name, METRICS_COUNTER,
-                   "Errors answered to clients, by the type and code in the answer.");
+                   "Errors returned to clients, by error type and code.");
     for (unsigned w = 0; w < p->n; w++) {
         unsigned n = atomic_load_explicit(&p->w[w]->n_errors, memory_order_acquire);
         for (unsigned i = 0; i < n; i++) {
@@ -106,7 +106,7 @@ static void put_ceilings(const struct page *p)
     static const char *const names[EDGE_CEILING_COUNT] = {EDGE_CEILINGS(X)};
 #undef X
     static const char name[] = "holdfast_edge_refusals_total";
-    metrics_family(p->t, name, METRICS_COUNTER, "Calls refused or ended, by the ceiling.");
+    metrics_family(p->t, name, METRICS_COUNTER, "Calls refused or stopped, by type of limit.");
     for (unsigned c = EDGE_CEILING_none + 1; c < EDGE_CEILING_COUNT; c++)
         put_by(p, name, "ceiling", names[c], SUM(p, ceilings[c]));
 }
@@ -126,7 +126,7 @@ static void put_skipped(const struct page *p)
 static void put_findings(const struct page *p)
 {
     static const char name[] = "holdfast_edge_guardrail_calls_total";
-    metrics_family(p->t, name, METRICS_COUNTER, "Calls in which a guardrail has found something.");
+    metrics_family(p->t, name, METRICS_COUNTER, "Calls that matched a guardrail.");
     for (unsigned d = 0; d < PROTO_DETECTOR_COUNT; d++)
         for (unsigned a = PROTO_ACTION_flag; a <= PROTO_ACTION_block; a++)
             metrics_sample(
@@ -138,7 +138,7 @@ static void put_findings(const struct page *p)
 static void put_checked(const struct page *p)
 {
     static const char name[] = "holdfast_edge_guardrail_bytes_total";
-    metrics_family(p->t, name, METRICS_COUNTER, "Text of requests that guardrails have checked.");
+    metrics_family(p->t, name, METRICS_COUNTER, "Bytes of request text checked by guardrails.");
     put_by(p, name, "how", "scanned", SUM(p, scanned_bytes));
     put_by(p, name, "how", "remembered", SUM(p, remembered_bytes));
 }
@@ -160,24 +160,26 @@ static void put_holds(const struct page *p)
         [EDGE_HOLD_NOT_COUNTED] = "not_counted",
         [EDGE_HOLD_CUT] = "cut",
     };
-    metrics_family(p->t, name, METRICS_COUNTER, "Holds, by what became of them.");
+    metrics_family(p->t, name, METRICS_COUNTER, "Holds, by event.");
     for (unsigned e = 0; e < EDGE_HOLD_EVENTS; e++)
         put_by(p, name, "event", events[e], SUM(p, holds[e]));
     put_by(p, name, "event", "forestalled", SUM(p, holds[EDGE_HOLD_RELEASED_UNSURE]));
-    put_dollars(p, "holdfast_edge_held_dollars_total",
-                "Money held for calls so far.", SUM(p, held_nanos));
+    put_dollars(p, "holdfast_edge_held_dollars_total", "Total amount held for calls.",
+                SUM(p, held_nanos));
     put_dollars(p, "holdfast_edge_charged_dollars_total",
-                "Money charged for calls so far, as answered to clients.", SUM(p, charged_nanos));
+                "Total charged for calls, as reported to clients.", SUM(p, charged_nanos));
     put_dollars(p, "holdfast_edge_held_dollar_seconds_total",
-                "Money held x time, of the holds that have ended.", SUM(p, held_area));
+                "Amount held multiplied by duration, summed over the holds that have ended.",
+                SUM(p, held_area));
     put_dollars(p, "holdfast_edge_unspent_dollar_seconds_total",
-                "The part of that money x time that was held and not charged.", SUM(p, unspent_area));
+                "Part of held_dollar_seconds_total that was held but not charged.",
+                SUM(p, unspent_area));
 }
 
 static void put_unnoted(const struct page *p)
 {
     metrics_one(p->t, "holdfast_edge_holds_not_noted_total", METRICS_COUNTER,
-                "Holds that are not noted in state_dir: there is no directory, or no room.",
+                "Holds not recorded in state_dir because there is no directory or no space.",
                 SUM(p, unnoted));
 }
 
@@ -196,7 +198,7 @@ static void put_above_bound(const struct page *p)
     static const char name[] = "holdfast_edge_output_above_bound_total";
     const struct edge_route *routes = p->targets->routes;
     metrics_family(p->t, name, METRICS_COUNTER,
-                   "Answers that were longer than their call allowed.");
+                   "Responses that exceeded the output limit of their call.");
     for (unsigned r = 0; r < p->targets->n_routes; r++)
         metrics_sample(p->t, name,
                        LABELS({"route", routes[r].model}, {"provider", routes[r].provider->name}),
@@ -260,16 +262,17 @@ static void put_providers(const struct page *p)
         [EDGE_CALL_UNKNOWN] = "unknown",   [EDGE_CALL_TIMED_OUT] = "timed_out",
         [EDGE_CALL_BROKEN] = "broken",     [EDGE_CALL_STOPPED] = "stopped",
     };
-    metrics_family(p->t, name, METRICS_COUNTER, "Calls to providers, by how they ended.");
+    metrics_family(p->t, name, METRICS_COUNTER, "Calls to providers, by outcome.");
     for (unsigned i = 0; i < p->targets->n_providers; i++)
         for (unsigned e = 0; e < EDGE_CALL_ENDS; e++)
             metrics_sample(p->t, name,
                            LABELS({"provider", p->targets->providers[i].name}, {"end", ends[e]}),
                            SUM_OF(p, p->targets->providers[i].metrics, ends[e]));
     put_provider_histogram(p, "holdfast_edge_provider_first_byte_seconds",
-                           "From sending a call to the provider's response headers.",
+                           "Time from sending a call until the provider's response headers arrive.",
                            offsetof(struct edge_provider_metrics, first_byte));
-    put_provider_histogram(p, "holdfast_edge_provider_seconds", "From sending a call to its end.",
+    put_provider_histogram(p, "holdfast_edge_provider_seconds",
+                           "Time from sending a call until it ends.",
                            offsetof(struct edge_provider_metrics, whole));
 }
 
@@ -288,12 +291,13 @@ static void put_tokens(const struct page *p)
                       tries[] = "holdfast_edge_token_renewals_total";
     const uint64_t now_ms = base_mono_ms();
     struct edge_credential_state s;
-    metrics_family(p->t, left, METRICS_GAUGE, "Time until a provider's token expires; 0: none.");
+    metrics_family(p->t, left, METRICS_GAUGE,
+                   "Time until a provider's token expires, or 0 if there is no token.");
     for (unsigned i = 0; i < p->targets->n_providers; i++)
         if (token_of(p, i, &s) && s.ends_ms != UINT64_MAX)
             put_by(p, left, "provider", p->targets->providers[i].name,
                    s.ends_ms > now_ms ? (int64_t)(s.ends_ms - now_ms) / 1000 : 0);
-    metrics_family(p->t, tries, METRICS_COUNTER, "Tries to get a new token for a provider.");
+    metrics_family(p->t, tries, METRICS_COUNTER, "Attempts to renew a provider's token.");
     for (unsigned i = 0; i < p->targets->n_providers; i++)
         for (unsigned failed = 0; failed < 2 && token_of(p, i, &s); failed++)
             metrics_sample(p->t, tries,
@@ -307,41 +311,43 @@ static void put_gauges(const struct page *p)
     struct metrics_text *t = p->t;
     metrics_one(t, "holdfast_edge_workers", METRICS_GAUGE, "Worker threads.", p->n);
     metrics_one(t, "holdfast_edge_calls_in_flight", METRICS_GAUGE,
-                "Calls between their request and their answer.", SUM(p, gauges.exchanges));
+                "Calls that have been received but not yet answered.", SUM(p, gauges.exchanges));
     metrics_one(t, "holdfast_edge_calls_without_client", METRICS_GAUGE,
-                "Calls that go on although their client has left or was answered.",
+                "Calls still running after their client disconnected or received a response.",
                 SUM(p, gauges.lingering));
     metrics_one(t, "holdfast_edge_guardrail_checks", METRICS_GAUGE,
-                "Long requests and answers that other threads are checking or reading, or that "
-                "wait for it.",
+                "Large requests and responses that background threads are checking or parsing, or "
+                "that are queued for them.",
                 SUM(p, gauges.checks));
     metrics_one(t, "holdfast_edge_settlements_waiting", METRICS_GAUGE,
                 "Settlements and releases that the ledger has not decided yet.",
                 SUM(p, gauges.settlements));
     metrics_one(t, "holdfast_edge_ledger_queue", METRICS_GAUGE,
-                "Commands that wait to be sent to the ledger.", SUM(p, gauges.ledger_queue));
+                "Commands waiting to be sent to the ledger.", SUM(p, gauges.ledger_queue));
     metrics_one(t, "holdfast_edge_connections", METRICS_GAUGE, "Open client connections.",
                 SUM(p, gauges.connections));
     metrics_one(t, "holdfast_edge_request_body_bytes", METRICS_GAUGE,
                 "Memory that holds request bodies.", SUM(p, gauges.body_bytes));
     metrics_one(t, "holdfast_edge_memory_limit_bytes", METRICS_GAUGE,
-                "The memory budgets of all workers.", SUM(p, gauges.memory_limit));
+                "Sum of the memory budgets of all workers.", SUM(p, gauges.memory_limit));
     metrics_one(t, "holdfast_edge_memory_used_bytes", METRICS_GAUGE,
-                "Memory that counts in these budgets.", SUM(p, gauges.memory_used));
+                "Memory in use that counts towards the memory budgets.",
+                SUM(p, gauges.memory_used));
     metrics_one(t, "holdfast_edge_memory_rules_bytes", METRICS_GAUGE,
-                "The part of it that holds compiled guardrails and prompts.",
+                "Part of the used memory that holds compiled guardrails and prompts.",
                 SUM(p, gauges.memory_rules));
     metrics_one(t, "holdfast_edge_calls_waiting_for_holds", METRICS_GAUGE,
-                "Calls that wait for open holds to end.", SUM(p, gauges.queued));
+                "Calls waiting for open holds to end.", SUM(p, gauges.queued));
     metrics_one(t, "holdfast_edge_calls_waiting_for_memory", METRICS_GAUGE,
-                "Calls that wait for room in a memory budget.", SUM(p, gauges.memory_waiting));
+                "Calls waiting for free space in a memory budget.", SUM(p, gauges.memory_waiting));
     metrics_one(t, "holdfast_edge_memory_waits_total", METRICS_COUNTER,
                 "Times that a call began to wait for memory.", SUM(p, gauges.memory_waits));
-    metrics_one(t, "holdfast_edge_memory_refusals_total", METRICS_COUNTER,
-                "Requests that were refused or cut because they did not fit into a memory budget.",
-                SUM(p, gauges.memory_refusals));
+    metrics_one(
+        t, "holdfast_edge_memory_refusals_total", METRICS_COUNTER,
+        "Requests that were refused or aborted because they did not fit into a memory budget.",
+        SUM(p, gauges.memory_refusals));
     metrics_one(t, "holdfast_edge_draining", METRICS_GAUGE,
-                "Workers that accept no new connections and finish the calls under way.",
+                "Workers that are finishing their calls and accept no new connections.",
                 SUM(p, gauges.draining));
     metrics_one(t, "holdfast_edge_ledger_answers", METRICS_GAUGE,
                 "Workers whose last check of the ledger was answered.",
@@ -353,18 +359,19 @@ static void put_gauges(const struct page *p)
     metrics_one(t, "holdfast_edge_connections_accepted_total", METRICS_COUNTER,
                 "Client connections accepted.", SUM(p, gauges.accepted));
     metrics_one(t, "holdfast_edge_connections_refused_total", METRICS_COUNTER,
-                "Client connections refused because requests took all places.",
+                "Client connections refused because all connection slots were busy with requests.",
                 SUM(p, gauges.overloaded));
     metrics_one(t, "holdfast_edge_connections_displaced_total", METRICS_COUNTER,
-                "Client connections without a request, ended to make room for others.",
+                "Client connections without a request that were closed to admit new ones.",
                 SUM(p, gauges.displaced));
     metrics_one(t, "holdfast_edge_http_refused_total", METRICS_COUNTER,
-                "Requests that the HTTP layer answered itself: malformed, too large, too late.",
+                "Requests rejected by the HTTP layer as malformed, too large or too slow.",
                 SUM(p, gauges.http_refused));
     metrics_one(t, "holdfast_edge_streams_gathering", METRICS_GAUGE,
                 "Streams that a busy worker reads only every 50 ms.", SUM(p, gauges.gathering));
     metrics_one(t, "holdfast_edge_clients_gone_total", METRICS_COUNTER,
-                "Clients that left before their answer was complete.", SUM(p, gauges.clients_gone));
+                "Clients that disconnected before the response was complete.",
+                SUM(p, gauges.clients_gone));
 }
 
 static void put_certificates(const struct page *p, const struct edge_expiries *ends)
@@ -397,13 +404,13 @@ void edge_metrics_print(struct metrics_text *t, const struct edge_targets *targe
     edge_novelties_print(t);
     put_gauges(&p);
     put_histogram(&p, "holdfast_edge_request_seconds",
-                  "From a complete request to the end of its answer, for calls that cost money.",
+                  "Time from a complete request to the end of its response, for paid calls.",
                   offsetof(struct edge_metrics, request));
     put_histogram(&p, "holdfast_edge_reserve_seconds",
-                  "From asking the ledger for a hold to its answer.",
+                  "Time from requesting a hold until the ledger responds.",
                   offsetof(struct edge_metrics, reserve));
     put_histogram(&p, "holdfast_edge_settle_seconds",
-                  "From sending a settlement or release to the ledger's decision.",
+                  "Time from sending a settlement or release until the ledger decides it.",
                   offsetof(struct edge_metrics, settle));
     put_providers(&p);
     put_tokens(&p);

@@ -18,12 +18,13 @@ static const struct family {
                                   "Calls at a provisional price. Run 'holdfastctl price update', "
                                   "or 'holdfastctl price set MODEL --like LIKE'."},
     [EDGE_NOVELTY_DROPPED] = {"holdfast_edge_dropped_total", "provider", "name",
-                              "Calls from which a translation has left something out."},
-    [EDGE_NOVELTY_UNCOUNTED] = {"holdfast_edge_uncounted_total", "provider", "name",
-                                "Answers that report a count of usage that has no price here."},
+                              "Calls in which API translation dropped part of the request."},
+    [EDGE_NOVELTY_UNCOUNTED] =
+        {"holdfast_edge_uncounted_total", "provider", "name",
+         "Responses that report a type of usage for which Holdfast has no price."},
     [EDGE_NOVELTY_PREFIX_OFF] = {"holdfast_edge_prefix_off_total", "provider", "field",
-                                 "Calls in which a field keeps earlier bills from lowering the "
-                                 "hold."},
+                                 "Calls in which a request field prevented the usage of earlier "
+                                 "calls from lowering the hold."},
 };
 
 struct counter {
@@ -112,12 +113,11 @@ void edge_novelties_print(struct metrics_text *t)
 
 static void list_provisional(struct attention_list *list, const struct counter *c)
 {
-    attention_say(
-        list, ATTENTION_provisional_price, c->first, c->first_us,
-        "Set its price: on the page Models and prices, or with 'holdfastctl price update' "
-        "or 'holdfastctl price set'.",
-        "The model %s has no price, and is charged a provisional one, based on %s.", c->first,
-        c->second);
+    attention_say(list, ATTENTION_provisional_price, c->first, c->first_us,
+                  "Set its price on the Models and prices page, or with 'holdfastctl price update' "
+                  "or 'holdfastctl price set'.",
+                  "The model %s has no price, and is charged a provisional one, based on %s.",
+                  c->first, c->second);
 }
 
 static void list_uncounted(struct attention_list *list, const struct counter *c)

@@ -80,9 +80,10 @@ static void put_gauge(struct metrics_text *t, const char *name, const char *help
 
 static void put_gauges(struct metrics_text *t)
 {
-    put_gauge(t, "holdfast_edge_stripe_webhook_timestamp_seconds",
-              "When Stripe's latest event about a payment reached the cluster; 0: never.",
-              webhook_s);
+    put_gauge(
+        t, "holdfast_edge_stripe_webhook_timestamp_seconds",
+        "Time at which the latest Stripe payment event reached the cluster, or 0 if none has.",
+        webhook_s);
     put_gauge(t, "holdfast_edge_topups_stuck", "Automatic payments of the cluster that are stuck.",
               stuck);
 }
@@ -110,7 +111,7 @@ struct edge_service billing_service = {
                   "'holdfastctl outbox resume'"}},
     .trouble_event = "payments_unavailable",
     .gauge = "holdfast_edge_payments_unavailable",
-    .gauge_help = "1 while the ledger does not let this edge work on payments.",
+    .gauge_help = "1 while the ledger does not let this edge process payments.",
     .counters = {&stripe_requests, &billing_events, &billing_tries},
     .put_gauges = put_gauges,
     .size = sizeof(struct billing),

@@ -9,7 +9,7 @@
 
 #define X(name) #name,
 struct edge_counter stripe_requests = {"holdfast_edge_stripe_requests_total",
-                                       "Requests to Stripe, by their end.", "end",
+                                       "Requests to Stripe, by outcome.", "end",
                                        .values = {STRIPE_ENDS(X)}};
 #undef X
 

@@ -14,7 +14,7 @@
 /* A try ends with a finding of proto/message/billing.h, or with one of these. */
 enum { TRY_LOST = PROTO_FOUND_cancelled + 1, TRY_MISMATCH };
 struct edge_counter billing_tries = {"holdfast_edge_payment_tries_total",
-                                     "Tries of payments, by their end.", "end",
+                                     "Payment attempts, by outcome.", "end",
                                      .values = {[PROTO_FOUND_waiting] = "waiting",
                                                 [PROTO_FOUND_paid] = "paid",
                                                 [PROTO_FOUND_declined] = "declined",

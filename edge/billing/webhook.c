@@ -7,7 +7,7 @@
 
 enum event_end { TAKEN, REPEATED, FOREIGN, REFUSED, UNAVAILABLE };
 struct edge_counter billing_events = {
-    "holdfast_edge_stripe_events_total", "Requests to Stripe's webhook, by their end.", "end",
+    "holdfast_edge_stripe_events_total", "Stripe webhook requests received, by outcome.", "end",
     .values = {"taken", "repeated", "foreign", "refused", "unavailable"}};
 
 static void refuse(struct admin_call *c, const char *code, const char *why)

@@ -113,10 +113,10 @@ void edge_error_of_code(struct edge_error *e, unsigned code)
     if (code == PROTO_UNAUTHENTICATED)
         edge_error_set(e, 401, type, short_code, "The API key is not known.");
     else
-        edge_error_set(e, (int)proto_code_http(code), type, short_code, "%c%s.%s",
-                       proto_code_text(code)[0] - ('a' - 'A'), proto_code_text(code) + 1,
-                       code == PROTO_KEY_STOPPED ? " The dashboard's page My keys says what to do."
-                                                 : "");
+        edge_error_set(
+            e, (int)proto_code_http(code), type, short_code, "%c%s.%s",
+            proto_code_text(code)[0] - ('a' - 'A'), proto_code_text(code) + 1,
+            code == PROTO_KEY_STOPPED ? " The My keys page of the dashboard says what to do." : "");
     e->ceiling = known.ceiling;
     e->retry = known.helps_to_wait;
     if (code == PROTO_QUOTA_EXCEEDED || e->retry)

@@ -392,7 +392,8 @@ static void ask_for_payment(const struct edge_error *e, struct proto_text *t,
                                  : ". Ask an owner");
     proto_text_put(t, state == PROTO_TOPUP_capped ? " to raise the cap or" : "");
     proto_text_put(t, " to top up");
-    proto_text_put(t, e->topup.web_url[0] != '\0' ? ": " : " on the dashboard's page Billing.");
+    proto_text_put(t,
+                   e->topup.web_url[0] != '\0' ? ": " : " on the Billing page of the dashboard.");
     proto_text_put(t, e->topup.web_url);
     proto_text_put(t, e->topup.web_url[0] != '\0' ? EDGE_BILLING_PAGE : "");
 }

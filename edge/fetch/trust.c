@@ -220,7 +220,7 @@ static const char *load_folder(X509_STORE *store, const char *folder)
     const bool has_hash = entry != NULL;
     (void)closedir(dir);
     if (!has_hash)
-        return "the folder has no certificate under its hash; run `openssl rehash` on it";
+        return "the directory has no certificate under its hash; run `openssl rehash` on it";
     return X509_STORE_load_path(store, folder) == 1 ? NULL : "out of memory";
 }
 

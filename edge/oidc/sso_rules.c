@@ -172,13 +172,13 @@ static const char *read_address(const struct sso_rules *rules, const struct sso_
     /* address_read would also find an address inside a longer text. */
     if (given.n == 0 || address_read(given, who->address) != NULL ||
         !proto_str_is_nocase(given, who->address))
-        return "the provider gave no e-mail address";
+        return "the provider gave no email address";
     if (!sso_domains_have(rules->domains, strrchr(who->address, '@') + 1))
-        return "your e-mail address is in no domain of this sign-in";
+        return "your email address is in no domain of this sign-in";
     who->unverified = !rules->trust_unverified &&
                       (is_unverified(claims->token) || is_unverified(claims->userinfo));
     return who->unverified || sso_address_is_open(rules, claims)
-               ? "the provider has not verified your e-mail address"
+               ? "the provider has not verified your email address"
                : NULL;
 }
 

@@ -188,20 +188,21 @@ static void serve(struct admin_call *c, bool sign_up)
 {
     char address[PROTO_ADDRESS_MAX + 1];
     if (c->port->reloaded->courier.smtp == NULL) {
-        admin_call_fail(c, 404, "mail_off",
-                        "no mail is sent from here: use your password, or ask the operator for a "
-                        "link");
+        admin_call_fail(
+            c, 404, "mail_off",
+            "this server does not send email: use your password, or ask the operator for a link");
         return;
     }
     if (!people_call_address(c, address) ||
         !people_call_counts(c, &c->port->people->asks, c->command.head.ip,
-                            "mails were asked for from your network"))
+                            "emails were requested from your network"))
         return;
     if (ask_ledger(c, address, sign_up)) {
         admin_call_reply(c, 200);
     } else {
         people_events.n[PEOPLE_EVENT_busy]++;
-        admin_call_fail(c, 503, "unavailable", "too many mails wait: try again in a few minutes");
+        admin_call_fail(c, 503, "unavailable",
+                        "too many emails are queued: try again in a few minutes");
     }
 }
 

@@ -5,8 +5,8 @@
 
 #define X(name) #name,
 struct edge_counter people_events = {"holdfast_edge_sign_in_total",
-                                     "Passwords, and mails with links, by their end.", "event",
-                                     .values = {PEOPLE_EVENTS(X)}};
+                                     "Password attempts and emails with links, by outcome.",
+                                     "event", .values = {PEOPLE_EVENTS(X)}};
 #undef X
 
 /* MALFORMED is a trouble only if vault_check gets it: other commands have a stranger's input. */

@@ -62,8 +62,8 @@ static int send_test(const struct courier_config *config, const char *to,
     struct letter_note *note = letter_begin(&letter);
     (void)snprintf(letter.title, sizeof letter.title, "Test: Holdfast can send email");
     (void)snprintf(note->text, sizeof note->text,
-                   "Somebody tested the mail server for invitations, sign-in links and alerts. "
-                   "No action is needed.");
+                   "This is a test of the mail server that Holdfast uses for invitations, sign-in "
+                   "links and alerts. No action is needed.");
     (void)snprintf(id, sizeof id, "test-%" PRId64, base_wall_us());
     const struct smtp_order order = {.loop = &loop,
                                      .config = config,

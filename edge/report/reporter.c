@@ -153,8 +153,8 @@ static void add_low_prices(struct attention_list *list, const struct edge_contex
             continue;
         const long long percent = (s.highest_ppm - PROTO_FACTOR_ONE) / (PROTO_FACTOR_ONE / 100);
         attention_say(list, ATTENTION_low_price, s.model.row, 0,
-                      "Run 'holdfastctl price update', or set its price on the page Models and "
-                      "prices. The provider may answer with another model.",
+                      "Run 'holdfastctl price update', or set its price on the Models and prices "
+                      "page. The provider may answer with another model.",
                       "The provider %s reports up to %lld %% more than the price of %s, so such "
                       "calls hold more.",
                       route->provider->name, percent, s.model.row);
@@ -201,7 +201,7 @@ static void add_clock(struct attention_list *list, const struct edge_reporter *r
     if (error_s != 0)
         attention_say(list, ATTENTION_clock, r->name, 0,
                       "Correct that machine's clock, and run a time service on it. The edge then "
-                      "serves again by itself.",
+                      "recovers automatically.",
                       "The edge %s refuses every call: its clock is %lld minutes %s the ledger's.",
                       r->name, (llabs(error_s) + 30) / 60, error_s < 0 ? "behind" : "ahead of");
 }

@@ -39,8 +39,8 @@ static void compare(struct edge_config *config, const char *section, const char 
     X509 *certificate = edge_certificate_read(file);
     if (certificate != NULL && !has_name(certificate, host)) {
         (void)snprintf(warning, sizeof warning,
-                       "[%s] cert: %s lacks the name %s, so clients of %s will refuse it. Name "
-                       "another certificate, or run 'holdfastctl expose --host %s'",
+                       "[%s] cert: %s does not include the name %s, so clients of %s will refuse "
+                       "it. Name another certificate, or run 'holdfastctl expose --host %s'",
                        section, file, host, url, host);
         base_conf_tell(warning);
         (void)snprintf(config->missing_name, sizeof config->missing_name, "%s", host);
@@ -103,7 +103,8 @@ void edge_certificate_names_list(struct attention_list *list, const struct edge_
                        "Make the edge again with 'holdfastctl add-edge --host %s', or name "
                        "another certificate in [tls].",
                        name);
-    attention_say(list, ATTENTION_certificate_name, edge, 0, advice,
-                  "The certificate of the edge %s lacks the name %s, so clients refuse it.", edge,
-                  name);
+    attention_say(
+        list, ATTENTION_certificate_name, edge, 0, advice,
+        "The certificate of the edge %s does not include the name %s, so clients refuse it.", edge,
+        name);
 }

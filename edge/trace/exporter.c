@@ -16,9 +16,8 @@ enum {
 };
 
 enum span_end { SPAN_SENT, SPAN_FAILED, SPAN_DROPPED };
-struct edge_counter trace_spans = {"holdfast_edge_spans_total",
-                                   "Spans for OpenTelemetry, by their end.", "end",
-                                   .values = {"sent", "failed", "dropped"}};
+struct edge_counter trace_spans = {"holdfast_edge_spans_total", "OpenTelemetry spans, by outcome.",
+                                   "end", .values = {"sent", "failed", "dropped"}};
 
 struct spans {
     struct base_buf bytes;

@@ -10,13 +10,13 @@
 static const struct {
     const char *what, *owner, *remedy;
 } texts[LONE_SETTINGS] = {
-    [LONE_MAIL_SERVER] = {"No courier has a mail server any more", "the edge",
+    [LONE_MAIL_SERVER] = {"The couriers no longer have a mail server", "the edge",
                           "Add smtp to [courier] in an edge.conf."},
-    [LONE_BACKUP_FOLDER] = {"No daily backup goes to the chosen folder any more", "node",
+    [LONE_BACKUP_FOLDER] = {"Daily backups no longer go to the chosen directory", "node",
                             "Run 'holdfastctl backup --daily on --to DIR' on a machine."},
-    [LONE_OPENAI_KEY] = {"The bill of openai is not compared any more", "node",
+    [LONE_OPENAI_KEY] = {"The OpenAI bill is no longer reconciled", "node",
                          "Run 'holdfastctl reconcile --connect openai' on a machine."},
-    [LONE_ANTHROPIC_KEY] = {"The bill of anthropic is not compared any more", "node",
+    [LONE_ANTHROPIC_KEY] = {"The Anthropic bill is no longer reconciled", "node",
                             "Run 'holdfastctl reconcile --connect anthropic' on a machine."},
 };
 
@@ -94,8 +94,8 @@ static void add_lone_mail(struct attention_list *list, const struct census *c)
         attention_say(list, ATTENTION_lone_mail, "", 0,
                       "Copy the email settings in [courier], and their password, to the other "
                       "edges.",
-                      "Only one courier can send mail: that of the edge %.*s. If it fails, no "
-                      "email will report that.",
+                      "Only one courier can send mail: the one on edge %.*s. If it fails, you will "
+                      "not be notified by email.",
                       (int)c->holder.place.n, c->holder.place.p);
 }
 

@@ -35,10 +35,9 @@ static const struct {
          "expected, raise the route's input_overhead_tokens. If "
          "a report was wrong, 'holdfastctl adjust --amount 0 --free-budget' with "
          "the call's hold frees its budgets. 'holdfastctl calls' lists the others."},
-    [ATTENTION_set_aside] =
-        {"Money that is set aside leaves an organisation's other calls no room.",
-         "Find the child keys with 'holdfastctl child list --active'. "
-         "'holdfastctl child revoke' ends one, and returns its money."},
+    [ATTENTION_set_aside] = {"Money that is set aside blocks an organisation's other calls.",
+                             "Find the child keys with 'holdfastctl child list --active'. "
+                             "'holdfastctl child revoke' ends one, and returns its money."},
 };
 
 struct scan {

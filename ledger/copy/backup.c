@@ -331,7 +331,7 @@ static int take(struct taking *k, const char *to, struct store_why *why)
     int rv = files_make_dir(k->partial, why);
     if (rv == -ENOENT || rv == -EACCES)
         (void)store_why_set(why, rv,
-                            "create %s: %s. The folder above it must exist, and this user must be "
+                            "create %s: %s. Its parent directory must exist, and this user must be "
                             "allowed to write there",
                             k->partial, strerror(-rv));
     if (rv)

@@ -241,7 +241,7 @@ static int run(void *ctx, const struct args *args)
         folder = config->backup_folder;
     if (folder && snprintf(job.folder, sizeof job.folder, DAILY_NODE_FOLDER, folder,
                            (unsigned)config->id) >= (int)sizeof job.folder)
-        return args_refuse(args, "the path of the folder for backups is too long");
+        return args_refuse(args, "the path of the backup directory is too long");
     const int fd = lock(config->data, &why);
     if ((fd == -EBUSY || fd == -ENOENT) && args_given(args, "if-due") && !args->json)
         return NODE_EXIT_OK;

@@ -225,7 +225,7 @@ static int make_if_missing(const char *dir, struct store_why *why)
     const int rv = files_make_dir(dir, why);
     if (rv == -EACCES || rv == -ENOENT)
         return store_why_set(why, rv,
-                             "create %s: %s. Mount its disk, and make the folder with "
+                             "create %s: %s. Mount its disk, and create the directory with "
                              "'holdfastctl backup --daily on'",
                              dir, strerror(-rv));
     return rv == -EEXIST ? 0 : rv;

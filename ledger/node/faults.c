@@ -61,7 +61,7 @@ void node_faults(const struct node *n, struct faults *out)
                          stalled_ms >= FAULT_STALLED_MS;
     if (stalled && !n->quarantine.on)
         faults_set(out, FAULT_stalled, FAULT_CAUSE,
-                   "its disk has not finished a write for %u s%s: mend the disk, or stop this node",
+                   "its disk has not finished a write for %u s%s: fix the disk, or stop this node",
                    (unsigned)(stalled_ms / 1000),
                    n->view.role == PUMP_LEADER ? ", and it leads, so no call is served" : "");
     else if (n->slow_disk.ill && !n->quarantine.on)

@@ -169,7 +169,7 @@ static void faults(void *ctx, struct faults *f)
                    state_store_map_bytes(s->dir.state) >> 20);
     if (s->archiver && archive_thread_fails(s->archiver, &why))
         faults_set(f, FAULT_unarchived, loses ? FAULT_UNWELL : FAULT_NOTE,
-                   "its log %s. Mend the archive, or name a new one in [log]: %s",
+                   "its log %s. Fix the archive, or set a new one in [log]: %s",
                    loses ? "is deleted without a copy" : "grows, and is not archived", why.text);
 }
 

@@ -131,38 +131,41 @@ static void put_consensus(struct metrics_text *t, const struct figures *f)
     }
     metrics_one(t, "holdfast_ledger_term", METRICS_GAUGE, "Raft's current term.",
                 (int64_t)f->view.term);
-    metrics_one(t, "holdfast_ledger_leader", METRICS_GAUGE, "Id of the leader; 0: none is known.",
-                (int64_t)f->view.leader);
+    metrics_one(t, "holdfast_ledger_leader", METRICS_GAUGE,
+                "ID of the leader, or 0 if none is known.", (int64_t)f->view.leader);
     metrics_one(t, "holdfast_ledger_last_index", METRICS_GAUGE, "Last entry of this node's log.",
                 (int64_t)f->view.last);
     metrics_one(t, "holdfast_ledger_commit_index", METRICS_GAUGE,
                 "Last entry known to be on a majority's disks.", (int64_t)f->view.commit);
     metrics_one(t, "holdfast_ledger_applied_index", METRICS_GAUGE,
-                "Last entry that is in this node's state.", (int64_t)f->applied);
-    metrics_one(t, "holdfast_ledger_feature_level", METRICS_GAUGE, "Feature level in force.",
+                "Last log entry applied to this node's state.", (int64_t)f->applied);
+    metrics_one(t, "holdfast_ledger_feature_level", METRICS_GAUGE, "Active feature level.",
                 f->level);
     metrics_one(t, "holdfast_ledger_stopping", METRICS_GAUGE, "1 while the node is being stopped.",
                 f->stopping);
     metrics_one(t, "holdfast_ledger_diverged", METRICS_GAUGE,
-                "1: its state differs from the other nodes': it takes part in nothing.",
+                "1 if this node's state differs from that of the other nodes, so it no longer "
+                "participates.",
                 f->diverged);
     metrics_one(t, "holdfast_ledger_room_short", METRICS_GAUGE,
-                "1: the disk of the data directory is nearly full.", f->room_short);
+                "1 if the disk of the data directory is nearly full.", f->room_short);
     metrics_one(t, "holdfast_ledger_clock_out_of_bound", METRICS_GAUGE,
-                "1: its clock is too far from the other nodes' clocks.", f->clock_out);
+                "1 if this node's clock is too far from the other nodes' clocks.", f->clock_out);
 }
 
 static void put_faults(struct metrics_text *t, const struct figures *f)
 {
     static const char name[] = "holdfast_ledger_fault";
-    metrics_one(t, "holdfast_ledger_refusing", METRICS_GAUGE,
-                "1: this leader refuses new calls, because no majority has room on its disks.",
-                f->refusing);
-    metrics_one(t, "holdfast_ledger_gone_back_total", METRICS_COUNTER,
-                "Times since the start that this node was found to run on an old copy of its data.",
-                (int64_t)f->gone_back);
+    metrics_one(
+        t, "holdfast_ledger_refusing", METRICS_GAUGE,
+        "1 if this leader refuses new calls because no majority of nodes has enough disk space.",
+        f->refusing);
+    metrics_one(
+        t, "holdfast_ledger_gone_back_total", METRICS_COUNTER,
+        "Times since startup that this node was found to be running on an old copy of its data.",
+        (int64_t)f->gone_back);
     metrics_family(t, name, METRICS_GAUGE,
-                   "1: the node has this fault; holdfastctl status says what to do.");
+                   "1 if the node has this fault; holdfastctl status says what to do.");
     for (unsigned i = 0; i < FAULT_COUNT; i++) {
         const struct metrics_label labels[] = {{"name", fault_word(i)}, {NULL, NULL}};
         metrics_sample(t, name, labels, f->fault[i]);
@@ -178,12 +181,13 @@ static void put_daily(struct metrics_text *t, const struct daily_facts *daily)
         metrics_sample(t, name, labels, daily->state == state);
     }
     metrics_one(t, "holdfast_ledger_backup_timestamp_seconds", METRICS_GAUGE,
-                "When the last good daily backup was taken; 0: never.", daily->backup_us / 1000000);
+                "Time of the last successful daily backup, or 0 if there is none.",
+                daily->backup_us / 1000000);
     metrics_one(t, "holdfast_ledger_audited_timestamp_seconds", METRICS_GAUGE,
-                "Time up to which the daily audits have checked the books; 0: none has.",
+                "Time up to which the daily audits have checked the books, or 0 if none has run.",
                 daily->audited_us / 1000000);
     metrics_one(t, "holdfast_ledger_audit_drift", METRICS_GAUGE,
-                "1: a daily audit has found that the books differ from the log.", daily->drift);
+                "1 if a daily audit found that the books differ from the log.", daily->drift);
 }
 
 /* decimals: of the value, as for metrics_sample_scaled. */
@@ -204,12 +208,13 @@ static void put_followers(struct metrics_text *t, const struct figures *f)
     const struct view *v = &f->view;
     const unsigned n = v->role == PUMP_LEADER ? v->n : 0;
     metrics_family(t, lag, METRICS_GAUGE,
-                   "Entries of the leader's log that the node is not known to have; leader only.");
+                   "Entries of the leader's log that the peer is not known to have; leader only.");
     for (unsigned i = 0; i < n; i++)
         put_peer(t, lag, v->peer[i].id,
                  v->last > v->peer[i].match ? (int64_t)(v->last - v->peer[i].match) : 0, 0);
-    metrics_family(t, stuck, METRICS_GAUGE,
-                   "Time in which the node lacked committed entries and got none; leader only.");
+    metrics_family(
+        t, stuck, METRICS_GAUGE,
+        "How long the peer has been missing committed entries without progress; leader only.");
     for (unsigned i = 0; i < n; i++)
         put_peer(t, stuck, v->peer[i].id, (int64_t)f->stuck_ms[i], 3);
 }
@@ -220,13 +225,15 @@ static void put_peers(struct metrics_text *t, const struct figures *f)
     static const char offset[] = "holdfast_ledger_peer_clock_offset_seconds";
     const struct view *v = &f->view;
     put_followers(t, f);
-    metrics_family(t, silence, METRICS_GAUGE,
-                   "Time since the last message taken from the node; missing: none so far.");
+    metrics_family(
+        t, silence, METRICS_GAUGE,
+        "Time since the last message accepted from the peer. Absent before the first message.");
     for (unsigned i = 0; i < v->n; i++)
         if (v->peer[i].heard_ms != 0)
             put_peer(t, silence, v->peer[i].id, since_ms(f, v->peer[i].heard_ms), 3);
     metrics_family(t, offset, METRICS_GAUGE,
-                   "The node's clock less ours, as of its last message; missing: none so far.");
+                   "The peer's clock minus this node's, as of its last message. Absent before the "
+                   "first message.");
     for (unsigned i = 0; i < v->n; i++)
         if (v->peer[i].heard_ms != 0)
             put_peer(t, offset, v->peer[i].id, v->peer[i].clock_us - v->peer[i].clock_here_us, 6);
@@ -254,26 +261,26 @@ static void put_holds(struct metrics_text *t, const struct counters *c)
                 {"settled_late", c->settled_late}, {"settled_by_estimate", c->settled_estimated},
                 {"released", c->released},         {"expired", c->expired}};
     metrics_family(t, name, METRICS_COUNTER,
-                   "What became of holds since the start; settled_* are part of settled.");
+                   "Hold events since startup; settled_* are included in settled.");
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         const struct metrics_label labels[] = {{"event", rows[i].event}, {NULL, NULL}};
         metrics_sample(t, name, labels, (int64_t)rows[i].n);
     }
     metrics_one(t, "holdfast_ledger_overruns_total", METRICS_COUNTER,
-                "Holds settled for more than they held, since the start.", (int64_t)c->overruns);
+                "Holds settled for more than they held, since startup.", (int64_t)c->overruns);
     metrics_one(t, "holdfast_ledger_overruns_capped_total", METRICS_COUNTER,
-                "Of these, with more cost than the org may be charged, since the start.",
+                "Overruns that cost more than the organisation may be charged, since startup.",
                 (int64_t)c->capped);
     metrics_one(t, "holdfast_ledger_duplicates_total", METRICS_COUNTER,
-                "Commands answered with an earlier one's result, since the start.",
+                "Duplicate commands answered with the original result, since startup.",
                 (int64_t)c->duplicates);
     metrics_one(t, "holdfast_ledger_undecodable_total", METRICS_COUNTER,
-                "Commands that could not be decoded, since the start.", (int64_t)c->undecodable);
+                "Commands that could not be decoded, since startup.", (int64_t)c->undecodable);
     metrics_family(t, "holdfast_ledger_settled_dollars_total", METRICS_COUNTER,
-                   "Cost and fees settled since the start.");
+                   "Cost and fees settled since startup.");
     metrics_sample_scaled(t, "holdfast_ledger_settled_dollars_total", NULL, c->settled_nanos, 9);
     metrics_family(t, "holdfast_ledger_written_off_dollars_total", METRICS_COUNTER,
-                   "Provider cost that no org was charged, since the start.");
+                   "Provider cost not charged to any organisation, since startup.");
     metrics_sample_scaled(t, "holdfast_ledger_written_off_dollars_total", NULL,
                           c->written_off_nanos, 9);
 }
@@ -281,12 +288,11 @@ static void put_holds(struct metrics_text *t, const struct counters *c)
 static void put_alerts(struct metrics_text *t, const struct core_alert_counts *a)
 {
     metrics_one(t, "holdfast_ledger_alerts_total", METRICS_COUNTER,
-                "Alerts written since the cluster was made.", (int64_t)a->written);
+                "Alerts raised since the cluster was created.", (int64_t)a->written);
     metrics_one(t, "holdfast_ledger_alerts_waiting", METRICS_GAUGE,
-                "Alerts that wait to be delivered; each counts once for each receiver.",
-                a->waiting);
+                "Alerts waiting for delivery, counted once per destination.", a->waiting);
     metrics_one(t, "holdfast_ledger_alerts_dead", METRICS_GAUGE,
-                "Alerts that could not be delivered, and are not tried any more.", a->dead);
+                "Alerts that could not be delivered, and are no longer retried.", a->dead);
 }
 
 static void put_courier(struct metrics_text *t, const struct core_courier *c)
@@ -294,14 +300,15 @@ static void put_courier(struct metrics_text *t, const struct core_courier *c)
     metrics_one(t, "holdfast_ledger_courier_up", METRICS_GAUGE, "1 if a courier delivers alerts.",
                 proto_courier_serves(c->state, PROTO_CHANNEL_webhook));
     metrics_one(t, "holdfast_ledger_channels_unserved", METRICS_GAUGE,
-                "Receivers of alerts that no courier delivers to.", c->unserved);
+                "Alert destinations that no courier delivers to.", c->unserved);
 }
 
 static void put_attention(struct metrics_text *t, const struct figures *f)
 {
     static const char name[] = "holdfast_ledger_attention";
-    metrics_family(t, name, METRICS_GAUGE,
-                   "Lines in the list of what needs attention; 0 on a node that does not lead.");
+    metrics_family(
+        t, name, METRICS_GAUGE,
+        "Health warnings (the attention list). Always 0 on a node that is not the leader.");
     for (unsigned kind = 1; kind < ATTENTION_KIND_END; kind++) {
         const struct metrics_label labels[] = {
             {"kind", attention_kind_name(kind)},
@@ -319,16 +326,17 @@ static void put_state(struct metrics_text *t, const struct figures *f)
                    "Difference between balances and transactions; anything but 0 is a bug.");
     metrics_sample_scaled(t, "holdfast_ledger_drift_dollars", NULL, f->drift, 9);
     metrics_one(t, "holdfast_ledger_usage_backlog_bytes", METRICS_GAUGE,
-                "Facts on disk that the usage store has not yet taken.", f->usage.backlog_bytes);
+                "Usage records on disk that the usage store has not yet processed.",
+                f->usage.backlog_bytes);
     metrics_one(t, "holdfast_ledger_usage_gaps", METRICS_GAUGE,
-                "Spans of time whose usage this node lacks.", f->usage.gaps);
+                "Periods for which this node is missing usage data.", f->usage.gaps);
     metrics_family(t, "holdfast_ledger_clock_seconds", METRICS_GAUGE,
                    "The replicated clock, in seconds since 1970.");
     metrics_sample_scaled(t, "holdfast_ledger_clock_seconds", NULL, f->clock_us, 6);
     metrics_one(t, "holdfast_ledger_commands_waiting", METRICS_GAUGE,
-                "Commands that wait to become part of an entry.", f->waiting);
+                "Commands waiting to be added to a log entry.", f->waiting);
     metrics_one(t, "holdfast_ledger_commands_answered_total", METRICS_COUNTER,
-                "Commands answered to edges and tools since the start.", (int64_t)f->answered);
+                "Commands answered to edges and tools since startup.", (int64_t)f->answered);
     metrics_one(t, "holdfast_ledger_records_cached", METRICS_GAUGE, "Records kept in memory.",
                 (int64_t)f->cached);
     metrics_one(t, "holdfast_ledger_records_changed", METRICS_GAUGE,
@@ -336,13 +344,13 @@ static void put_state(struct metrics_text *t, const struct figures *f)
     metrics_one(t, "holdfast_ledger_checkpoint_index", METRICS_GAUGE,
                 "Last entry of the last durable checkpoint.", (int64_t)f->checkpoint);
     metrics_family(t, "holdfast_ledger_checkpoint_age_seconds", METRICS_GAUGE,
-                   "Time since the last checkpoint was begun, or since the start.");
+                   "Time since the last checkpoint began, or since startup.");
     metrics_sample_scaled(t, "holdfast_ledger_checkpoint_age_seconds", NULL,
                           since_ms(f, f->checkpoint_ms), 3);
     metrics_one(t, "holdfast_ledger_peer_messages_sent_total", METRICS_COUNTER,
                 "Raft messages sent.", (int64_t)f->pump.sent);
     metrics_one(t, "holdfast_ledger_peer_messages_received_total", METRICS_COUNTER,
-                "Raft messages taken.", (int64_t)f->pump.received);
+                "Raft messages accepted.", (int64_t)f->pump.received);
     metrics_one(t, "holdfast_ledger_peer_messages_refused_total", METRICS_COUNTER,
                 "Raft messages dropped: undecodable, or of another cluster.",
                 (int64_t)(f->pump.bad_messages + f->pump.foreign_messages));
@@ -369,7 +377,7 @@ static void put_certificates(struct metrics_text *t, const struct server_metrics
     static const struct metrics_label peer[] = {{"certificate", "peer"}, {NULL, NULL}};
     static const struct metrics_label client[] = {{"certificate", "client"}, {NULL, NULL}};
     int64_t now_s = (int64_t)time(NULL);
-    metrics_family(t, name, METRICS_GAUGE, "How long this node's certificates are still good.");
+    metrics_family(t, name, METRICS_GAUGE, "Time until this node's certificates expire.");
     metrics_sample(t, name, peer, net_keyring_dates(m->certificates->peer.ring).ends_s - now_s);
     metrics_sample(t, name, client, net_keyring_dates(m->certificates->client.ring).ends_s - now_s);
     metrics_reloads_put(t, "ledger", &m->certificates->reloads);
@@ -385,7 +393,8 @@ static void write_figures(void *arg, struct metrics_text *t)
     f = m->figures;
     pthread_mutex_unlock(&m->mutex);
     snprintf(id, sizeof id, "%u", (unsigned)m->config->id);
-    metrics_family(t, "holdfast_ledger_node_info", METRICS_GAUGE, "Always 1; which node this is.");
+    metrics_family(t, "holdfast_ledger_node_info", METRICS_GAUGE,
+                   "Always 1; the label identifies this node.");
     metrics_sample(t, "holdfast_ledger_node_info", labels, 1);
     if (f.published) {
         put_consensus(t, &f);
@@ -397,7 +406,8 @@ static void write_figures(void *arg, struct metrics_text *t)
                     "Refusals that this leader answered without a log entry during a flood.",
                     (int64_t)f.unlogged);
         metrics_one(t, "holdfast_ledger_strangers_refused_total", METRICS_COUNTER,
-                    "Refusals without a log entry: malformed, or of no known credential or org.",
+                    "Refusals without a log entry: malformed commands, or an unknown credential or "
+                    "organisation.",
                     (int64_t)f.strangers);
         put_holds(t, &f.counters);
         put_state(t, &f);

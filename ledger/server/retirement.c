@@ -109,7 +109,7 @@ static int end_retired(struct server *s, const char *cause)
     char why[TEXT_MAX + PATH_MAX + 256];
     (void)snprintf(why, sizeof why,
                    "%s. Turn this machine off; its data are kept. To undo this, stop the new "
-                   "cluster for good, delete %s/" FORMER_MARK ", and start this node",
+                   "cluster permanently, delete %s/" FORMER_MARK ", and start this node",
                    cause, s->node.config->data);
     return node_fail(&s->node, NODE_EXIT_DATA, "this node is retired", why);
 }

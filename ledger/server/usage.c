@@ -201,7 +201,7 @@ void server_usage_faults(struct server *s, struct faults *f)
                    why.text);
     else if (fault == USAGE_FAILING)
         faults_set(f, FAULT_usage_failing, FAULT_UNWELL,
-                   "it stores no usage, so its reports fail or get a gap. Mend the cause%s: %s",
+                   "it stores no usage, so its reports fail or get a gap. Fix the cause%s: %s",
                    s->usage ? "" : ", and start the node again", why.text);
 }
 

@@ -28,7 +28,7 @@ static bool check_email(struct admin_reader *r, const char *to, char hint[PROTO_
     const char *at = strrchr(to, '@');
     if (strlen(to) > EMAIL_MAX || !is_printable(to, "<>()[]\\,;:\"") || at == NULL || at == to ||
         strchr(to, '@') != at || strchr(at, '.') == NULL)
-        return admin_refuse(r, "to", ": expected one e-mail address, as ann@example.com");
+        return admin_refuse(r, "to", ": expected one email address, such as ann@example.com");
     snprintf(hint, PROTO_NAME_MAX + 1, "%c***%.120s", to[0], at);
     return true;
 }

@@ -7,15 +7,16 @@
 
 #define NOTHING "nothing delivers alerts: "
 #define ASK "; ask the operator of Holdfast"
-#define CHANGING "messages wait: the courier has just stopped, and no edge has taken its place yet"
+#define CHANGING                                                                                   \
+    "messages are queued: the courier has just stopped, and no edge has taken its place yet"
 
 /* For an org's user, and for the operator. */
 static const char *const texts[PROTO_COURIER_LAST + 1][2] = {
     [PROTO_COURIER_changing] = {CHANGING, CHANGING},
-    [PROTO_COURIER_no_mail] = {"nothing delivers e-mail: no mail server is set up" ASK,
-                               "nothing delivers e-mail: the courier has no mail server; set smtp "
-                               "and from in the [courier] section of each edge that has one. "
-                               "'holdfastctl mail' does that"},
+    [PROTO_COURIER_no_mail] =
+        {"email cannot be sent: no mail server is set up" ASK,
+         "email cannot be sent: the courier has no mail server; set smtp and from in the [courier] "
+         "section of each edge that has one. 'holdfastctl mail' does that"},
     [PROTO_COURIER_none] = {NOTHING "no courier is set up" ASK,
                             NOTHING "no courier has run yet; give an edge a [courier] section with "
                                     "vault and a token_file from 'holdfastctl service make'"},

@@ -297,8 +297,8 @@ static bool read_named(struct admin_reader *r, enum admin_kind kind, yyjson_mut_
     if (kind == ADMIN_MEMBER && is_one_of("me", s))
         s = proto_str_of("me");
     else if (needs_address(kind, s) && !admin_address_id(r, r->member, s, &s))
-        return !r->find && expect(r, kind == ADMIN_MEMBER ? "an e-mail address, a number, or me"
-                                                          : "an e-mail address or a number");
+        return !r->find && expect(r, kind == ADMIN_MEMBER ? "an email address, a number, or me"
+                                                          : "an email address or a number");
     return !r->find || r->find(r->ctx, kind, s, to);
 }
 

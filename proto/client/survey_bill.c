@@ -9,14 +9,13 @@ enum { DAY_S = 86400 };
 static const struct {
     const char *what, *advice;
 } lines[DAILY_CAUSES] = {
-    [DAILY_OTHER_KEY] = {"has spend of another key: it went around Holdfast",
+    [DAILY_OTHER_KEY] = {"includes spend from another key: it bypassed Holdfast",
                          "Route that key's calls through Holdfast, or revoke it."},
-    [DAILY_ROTATED] = {"has an unknown key: Holdfast's own key lacks as much",
+    [DAILY_ROTATED] = {"includes an unknown key: Holdfast's own key is short by the same amount",
                        "If Holdfast's key was rotated, specify the new one."},
     [DAILY_KEY_ELSEWHERE] = {"shows use of Holdfast's key elsewhere: no call explains some tokens",
                              "Rotate the key at the provider, unless this usage is expected."},
-    [DAILY_WRONG_PRICE] = {"has another price for a model than Holdfast has charged",
-                           "Correct the price."},
+    [DAILY_WRONG_PRICE] = {"prices a model differently from Holdfast", "Correct the price."},
     [DAILY_PRICE_FACTOR] = {"differs from all of Holdfast's prices by one factor",
                             "Set the provider's price_factor."},
     [DAILY_UNEXPLAINED] = {"differs from the books: the cause is not known",

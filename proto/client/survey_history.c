@@ -82,8 +82,8 @@ static void add_archive_trouble(struct attention_list *list, const char *id,
                              "docs/operate/recovery.md. Then run 'holdfastctl daily' on its "
                              "machine."},
         [ARCHIVE_LACKS_START] = {"has lost its beginning",
-                                 "Put the files back. If they are gone for good, or you keep them "
-                                 "elsewhere, delete the file " ARCHIVE_MARK_FILE
+                                 "Restore the files. If they are permanently lost, or you keep "
+                                 "them elsewhere, delete the file " ARCHIVE_MARK_FILE
                                  " in the node's data directory."},
     };
     if (trouble->kind != ARCHIVE_SOUND)

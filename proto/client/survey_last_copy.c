@@ -110,7 +110,7 @@ static void put_source(struct proto_text *t, const struct survey_last_copy *part
     const unsigned holder = part->holder->id;
     const uint64_t needed = part->taker->log.first - 1;
     if (log->archive.last == 0 || log->archive.first >= log->first) {
-        proto_text_printf(t, "Back up node %u, and copy the backup's folder 'log'", holder);
+        proto_text_printf(t, "Back up node %u, and copy the backup's 'log' directory", holder);
         return;
     }
     if (log->archive.last < needed)

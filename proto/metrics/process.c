@@ -72,7 +72,7 @@ void metrics_process(struct metrics_text *t, const char *program, const char *ve
     metrics_family(t, "holdfast_build_info", METRICS_GAUGE, "Always 1; the labels name the build.");
     metrics_sample(t, "holdfast_build_info", build, 1);
     metrics_one(t, "holdfast_log_suppressed_total", METRICS_COUNTER,
-                "Log lines left out because the same cause was logged in that second already.",
+                "Log lines suppressed because the same cause was already logged in that second.",
                 (int64_t)base_log_suppressed());
     metrics_family(t, "process_cpu_seconds_total", METRICS_COUNTER,
                    "User and system CPU time spent in seconds.");

@@ -27,13 +27,14 @@ void metrics_reloads_put(struct metrics_text *t, const char *program,
     static const struct metrics_label failed[] = {{"result", "failed"}, {NULL, NULL}};
     char name[64];
     (void)snprintf(name, sizeof name, "holdfast_%s_reloads_total", program);
-    metrics_family(t, name, METRICS_COUNTER, "Reloads after SIGHUP, by their result.");
+    metrics_family(t, name, METRICS_COUNTER, "Reloads after SIGHUP, by result.");
     metrics_sample(t, name, ok, r->done);
     metrics_sample(t, name, failed, r->failed);
     (void)snprintf(name, sizeof name, "holdfast_%s_reload_failed", program);
-    metrics_one(t, name, METRICS_GAUGE, "1 if the last reload has failed: older files are in use.",
+    metrics_one(t, name, METRICS_GAUGE,
+                "1 if the last reload failed, so the previous files are still in use.",
                 r->last_failed);
     (void)snprintf(name, sizeof name, "holdfast_%s_reload_timestamp_seconds", program);
-    metrics_one(t, name, METRICS_GAUGE, "When the last good reload, or else the start, took place.",
-                r->read_s);
+    metrics_one(t, name, METRICS_GAUGE,
+                "Time of the last successful reload, or of startup if there was none.", r->read_s);
 }

@@ -72,9 +72,9 @@ static void F34_spreadsheets_and_people_write_a_list_in_many_ways(void **state)
 static void F34_a_malformed_list_is_refused_with_its_line(void **state)
 {
     static const char *const cases[][2] = {
-        {"", "no e-mail address"},
-        {"email,role\n", "no e-mail address"},
-        {"name,age\nAnn,30", "no e-mail address"},
+        {"", "no email address"},
+        {"email,role\n", "no email address"},
+        {"name,age\nAnn,30", "no email address"},
         {"a@x.io\n\"b@x.io\nc@x.io\n", "line 2: a quotation mark"},
         {"a@x.io;admin\nb@x.io;ad\"min\n", "line 2: a quotation mark"},
         {"email,role,Role\na@x.io,viewer,admin", "'role' twice"},

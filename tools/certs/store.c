@@ -20,7 +20,7 @@ static int path_of(char *path, const char *dir, const char *name, const char *su
 {
     int len = snprintf(path, CERTS_PATH_MAX, "%s/%s%s", dir, name, suffix);
     if (len < 0 || len >= CERTS_PATH_MAX)
-        return certs_fail(error, -ENAMETOOLONG, "the path of %.80s in that folder is too long",
+        return certs_fail(error, -ENAMETOOLONG, "the path of %.80s in that directory is too long",
                           name);
     return 0;
 }
@@ -31,7 +31,7 @@ int certs_store_folder(const char *dir, struct certs_error *error)
     if (mkdir(dir, 0700) == 0)
         return 0;
     if (errno != EEXIST)
-        return fail_file(error, "cannot make the folder", dir, errno);
+        return fail_file(error, "cannot create the directory", dir, errno);
     if (stat(dir, &st) != 0)
         return fail_file(error, "cannot look at", dir, errno);
     if (!S_ISDIR(st.st_mode))

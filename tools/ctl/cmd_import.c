@@ -6,6 +6,7 @@
 
 #include "proto/admin/import/import.h"
 #include "proto/text/str.h"
+#include "tools/ctl/setup/prose.h"
 #include "tools/ctl/terminal/answer.h"
 #include "tools/ctl/terminal/screen.h"
 
@@ -83,7 +84,8 @@ static void tell_people(struct ctl *c, bool sent)
                  "nothing was sent; --send sends the rows marked 'invite', and no others");
     else if (count(c, "refuse") > 0)
         out_text(c, c->out, "next",
-                 "mend the refused rows and send the file again: nobody gets two mails");
+                 PROSE(c, "fix the refused rows and send the file again: nobody is emailed twice",
+                       "mend the refused rows and send the file again: nobody gets two mails"));
 }
 
 /* Replaces the rows whose team does not exist by one warning that names those teams. */

@@ -9,6 +9,7 @@
 #include "tools/ctl/host/ini.h"
 #include "tools/ctl/host/owner.h"
 #include "tools/ctl/host/rights.h"
+#include "tools/ctl/setup/prose.h"
 
 #include <errno.h>
 #include <unistd.h>
@@ -44,11 +45,12 @@ static const char *fault_of_flags(const struct args *a)
         return NULL;
     }
     if (strchr(server, '@') != NULL)
-        return "--server takes no login: give --user, and the command asks for the password";
+        return "--server must not contain a login: use --user, and the command prompts for the "
+               "password";
     if (strncmp(server, "smtp://", 7) != 0 && strncmp(server, "smtps://", 8) != 0)
         return "--server: expected smtp://HOST:587 for STARTTLS, or smtps://HOST:465 for TLS";
     if (!args_given(a, "from"))
-        return "--server needs --from, as 'Holdfast <alerts@example.com>'";
+        return "--server needs --from, such as 'Holdfast <alerts@example.com>'";
     return NULL;
 }
 
@@ -78,7 +80,7 @@ static int read_password(struct mail *m)
         base_typed_free(text);
     } else if (!ask_is_possible()) {
         return ctl_fail(m->c, CTL_USAGE, "usage", "there is no terminal: give --password-file");
-    } else if (!ask_password("Password at the mail server", m->password)) {
+    } else if (!ask_password("Mail server password", m->password)) {
         m->password[0] = '\0';
     }
     if (m->password[0] == '\0')
@@ -95,8 +97,9 @@ static int open_place(struct mail *m)
     if (rv == CTL_OK && !m->user.other)
         m->user = owner_of(&m->place);
     if (rv == CTL_OK && disk_has(m->place.dir, PLACE_EDGE_ONLY))
-        return ctl_fail(m->c, CTL_USAGE, "usage",
-                        "an added edge sends no mail: run this command on a machine with a node");
+        return ctl_fail(
+            m->c, CTL_USAGE, "usage",
+            "an added edge cannot send email: run this command on a machine with a node");
     return rv;
 }
 
@@ -210,7 +213,9 @@ static void report(struct mail *m, bool reloaded)
     out_text(m->c, m->c->out, "server", args_text(m->a, "server"));
     out_text(m->c, m->c->out, "edge", reloaded ? "reloaded" : "not_reloaded");
     yyjson_mut_val *next = out_list(m->c, "next");
-    handover_step(m->c, next, "Look for the test mail, also in the spam folder");
+    handover_step(m->c, next,
+                  PROSE(m->c, "Check your inbox and spam folder for the test email",
+                        "Look for the test mail, also in the spam folder"));
     if (!reloaded)
         handover_step(m->c, next, "Start or reload the edge");
     if (has_grown)

@@ -25,7 +25,8 @@ static int load_ca(struct ctl *c, const struct args *a, struct net_identity *ca)
                           disk_path(dir, "client-ca.key").text, why, sizeof why) == 0)
         return CTL_OK;
     return ctl_fail(c, CTL_USAGE, "files",
-                    "%s. Run this where the CA keys are, or name their folder with --certs", why);
+                    "%s. Run this where the CA keys are, or specify their directory with --certs",
+                    why);
 }
 
 static int check_level(struct ctl *c)

@@ -91,7 +91,7 @@ static const struct args_elsewhere elsewhere[] = {
     {"team set --budget", BUDGET_OF("team")},
     {"member invite --budget", BUDGET_OF("member")},
     {"member set --budget", BUDGET_OF("member")},
-    {"--dir", "here --config names the folder of a setup"},
+    {"--dir", "here --config specifies the directory of a setup"},
     {0}};
 
 /* The overview has the commands of a first week, and fits a terminal of 24 lines and 80 columns. */

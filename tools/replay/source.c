@@ -50,7 +50,8 @@ static int check_log(struct replay_source *s, const char *dir, struct replay_ver
     if (!d)
         return replay_fail(v, REPLAY_UNUSABLE, 0, "%s is not a node's directory: open %s: %s%s",
                            dir, path, strerror(errno),
-                           errno == ENOENT ? ". In a folder of backups, name one of them" : "");
+                           errno == ENOENT ? ". In a directory of backups, specify one of them"
+                                           : "");
     int rv = s->live ? log_store_hold(path, &s->hold, &why) : 0;
     rv = rv ? replay_fail_store(v, rv, &why) : 0;
     unsigned found = 0;

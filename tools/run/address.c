@@ -55,7 +55,7 @@ static enum source find_address(struct check *c)
         return GIVEN;
     if (run_address_set(c->run, ask_installation(c, "/local_api_url")))
         return INSTALLATION;
-    (void)run_address_set(c->run, args_text(c->run->args, "url"));
+    (void)run_address_set(c->run, RUN_DEFAULT_URL);
     return DEFAULT;
 }
 

@@ -213,8 +213,8 @@ static int run(void *command, const struct args *a)
 static const struct args_option options[] = {
     {"budget", "DOLLARS", .help = "the spending limit for the run", ARGS_MONEY, .required = true},
     {"url", "URL",
-     .help = "the API URL (default: $HOLDFAST_URL, or the installation on this machine)",
-     .preset = "http://127.0.0.1:7406"},
+     .help = "the API URL (default: $HOLDFAST_URL, then the installation on this machine, "
+             "then " RUN_DEFAULT_URL ")"},
     {"expires", "TIME", .help = "the maximum lifetime of the key", .preset = "12h"},
     {"models", "LIST", .help = "the allowed models, such as claude-* (default: all)"},
     {"child", .help = "use a child key of $HOLDFAST_API_KEY, even if you have admin rights"},

@@ -20,6 +20,7 @@
 /* This variable has the run's name, and tells an inner run that it is one. */
 #define RUN_MARK "HOLDFAST_RUN"
 #define RUN_STORED_KEY "~/.holdfast/key"
+#define RUN_DEFAULT_URL "http://127.0.0.1:7406"
 
 enum { RUN_URL_MAX = 2048, RUN_NAME_MAX = 24, RUN_WHY_MAX = 1024 };
 

@@ -37,7 +37,7 @@ static bool take_lines(struct run *r, char *text)
         return false;
     }
     if (url == NULL || key == NULL || !run_address_set(r, url)) {
-        warnx(RUN_STORED_KEY " lacks an address or a key: sign in again");
+        warnx(RUN_STORED_KEY " is missing an address or a key: sign in again");
         return false;
     }
     r->parent_key = key;

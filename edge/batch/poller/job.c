@@ -18,9 +18,8 @@
 enum { DOWNLOAD_MS = 4 * 3600 * 1000, WHY_BYTES = 320 };
 
 #define X(name) #name,
-struct edge_counter poller_polls = {"holdfast_edge_batch_polls_total",
-                                    "Polls of batches, by their end.", "end",
-                                    .values = {POLLER_ENDS(X)}};
+struct edge_counter poller_polls = {"holdfast_edge_batch_polls_total", "Batch polls, by outcome.",
+                                    "end", .values = {POLLER_ENDS(X)}};
 #undef X
 struct edge_counter poller_stuck_polls = {
     .name = "holdfast_edge_batch_stuck_polls_total",

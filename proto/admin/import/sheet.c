@@ -303,7 +303,7 @@ static bool is_usable(const struct grid *g, size_t people, char why[ADMIN_SHEET_
         proto_text_put(&t, "no column surely has the people's own work addresses");
     else if (g->column[EMAIL] == 0 || people == 0)
         (void)snprintf(why, ADMIN_SHEET_WHY,
-                       "it has no e-mail address. Expected rows of email, role and team, as "
+                       "it has no email address. Expected rows of email, role and team, as "
                        "ann@example.com,member,research");
     else if (people > ADMIN_SHEET_ROWS_MAX || g->csv->end - g->csv->rows == ROWS_READ)
         (void)snprintf(why, ADMIN_SHEET_WHY, "it has more than %d rows: split it",

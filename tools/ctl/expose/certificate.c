@@ -43,7 +43,7 @@ int expose_read_certificate(struct expose *e)
         return ctl_fail(e->c, CTL_USAGE, "files", "%s", why);
     const char *missing = missing_name(e, cert);
     if (missing)
-        return ctl_fail(e->c, CTL_USAGE, "files", "%s lacks the name %s", cert, missing);
+        return ctl_fail(e->c, CTL_USAGE, "files", "%s does not include the name %s", cert, missing);
     const int rv = read_pem(e, cert, &e->cert_pem);
     return rv == CTL_OK ? read_pem(e, key, &e->key_pem) : rv;
 }

@@ -17,6 +17,7 @@
 #include "tools/ctl/init.h"
 #include "tools/ctl/setup/machine_certs.h"
 #include "tools/ctl/setup/named_files.h"
+#include "tools/ctl/setup/prose.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <stdlib.h>
@@ -500,7 +501,8 @@ static int grow_by_ssh(struct grow *g)
 static struct disk_path copy_step(const struct grow *g)
 {
     if (node_plan_is_by_position(&g->plan))
-        return disk_format("Copy each folder to its machine. It has secrets");
+        return disk_format(PROSE(g->c, "Copy each directory to its machine. It contains secrets",
+                                 "Copy each folder to its machine. It has secrets"));
     struct disk_path text = {"Copy"};
     const char *separator = "";
     for (unsigned n = 1; n <= LEDGER_NODES_MAX; n++) {
@@ -510,7 +512,9 @@ static struct disk_path copy_step(const struct grow *g)
                            node_plan_host(&g->plan, n));
         separator = ",";
     }
-    return disk_format("%s. The folders contain secrets", text.text);
+    return disk_format(
+        PROSE(g->c, "%s. The directories contain secrets", "%s. The folders contain secrets"),
+        text.text);
 }
 
 static void warn_of_price_updates(const struct grow *g)
@@ -542,17 +546,24 @@ static void report_steps(struct grow *g)
         bool applies;
         const char *text;
     } steps[] = {
-        {only_moves, "Repeat this command and the restart on each machine. None needs a folder"},
+        {only_moves,
+         PROSE(c,
+               "Repeat this command and the restart on each machine. None needs a join directory",
+               "Repeat this command and the restart on each machine. None needs a folder")},
         {joins, copy.text},
         {joins && yyjson_mut_arr_size(g->not_copied) > 0, "Also bring the files under not_copied"},
-        {joins, "There, one machine at a time: sudo holdfastctl setup --join FOLDER"},
+        {joins, PROSE(c, "There, one machine at a time: sudo holdfastctl setup --join DIR",
+                      "There, one machine at a time: sudo holdfastctl setup --join FOLDER")},
         {g->edge.proxied, "This edge stays behind its proxy, which does not know the new edges. To "
                           "give each a proxy, repeat 'holdfastctl expose' there"},
         {may_replace, "Add --seed where a machine replaces a lost one"},
         {may_replace && shares,
-         "A machine that has joined needs its folder only to get the CA keys"},
-        {may_replace && !shares, "A machine that has joined needs no folder"},
-        {by_hand, "Delete all copies of the folders"},
+         PROSE(c, "A machine that has joined needs its directory only to get the CA keys",
+               "A machine that has joined needs its folder only to get the CA keys")},
+        {may_replace && !shares, PROSE(c, "A machine that has joined needs no join directory",
+                                       "A machine that has joined needs no folder")},
+        {by_hand,
+         PROSE(c, "Delete all copies of the directories", "Delete all copies of the folders")},
         {!by_hand && !g->edge.exposed, HANDOVER_STEP_TRUST},
         {!only_moves && !has_own_certificate(g),
          "Give laptops one name for all edges, or each depends on one machine. See "
@@ -613,7 +624,7 @@ static const struct args_option options[] = {
     {"hosts", "A,B,C", .help = "the IP addresses or DNS names of all machines, including this one",
      .required = true},
     {"ssh", .help = "also check and set up the other machines, using your SSH login and sudo"},
-    {"out", "DIR", .help = "where to write the folder machine-N for each other machine",
+    {"out", "DIR", .help = "where to write the directory machine-N for each other machine",
      .preset = "."},
     {"share-ca", .help = "give each machine the CA keys, so that it can replace any other"},
     {"open-edge", .help = "move this machine's edge from loopback to its address, with TLS"},
@@ -628,13 +639,13 @@ const struct args_command cmd_grow = {
     .run = run,
     .options = options,
     .notes = "Each new machine runs a node and an edge, with this machine's ports, providers, "
-             "operator token and weekly price update. To replace a lost machine, list the new "
-             "one instead and add --force.\n\n"
-             "Without --ssh, the command writes a folder for each other machine and prints the "
-             "remaining steps. With --ssh, it restarts this machine's services if necessary, "
-             "joins the new machines, and waits until all nodes are healthy. If it is "
-             "interrupted, run it again.\n\n"
-             "With --share-ca, you must replace the CAs if any machine is compromised. "
-             "See docs/operate/three-machines.md.",
+             "operator token and weekly price update. To replace a lost machine, list the new one "
+             "instead and add --force.\n\n"
+             "Without --ssh, the command writes a directory for each other machine and prints the "
+             "remaining steps. With --ssh, it restarts this machine's services if necessary, joins "
+             "the new machines, and waits until all nodes are healthy. If it is interrupted, run "
+             "it again.\n\n"
+             "With --share-ca, you must replace the CAs if any machine is compromised. See "
+             "docs/operate/three-machines.md.",
     .example = "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --share-ca --open-edge --ssh\n"
                "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.5 --share-ca --force --ssh"};

@@ -27,9 +27,9 @@ int handover_open(struct ctl *c, const struct args *a, struct place *p, yyjson_m
                         "%s has only an edge: run this on a machine with a node", p->dir);
     if (!disk_has(p->dir, "certs/peer-ca.key"))
         return ctl_fail(c, CTL_USAGE, "files",
-                        "%s/certs lacks the keys of the authorities. Copy the three *-ca.key there "
-                        "for this command, from the first machine or from your safe copy. "
-                        "'grow --share-ca' gives them to every machine",
+                        "%s/certs does not contain the CA keys. Copy the three *-ca.key there for "
+                        "this command, from the first machine or from your safe copy. 'grow "
+                        "--share-ca' gives them to every machine",
                         p->dir);
     rv = rights_lower(c, p);
     if (rv == CTL_OK)
@@ -125,7 +125,7 @@ static int fill_draft(struct ctl *c, const struct handover_folder *f, struct chi
     const struct disk_path dir = disk_path(f->out, f->name);
     const int draft = open_draft(outer, user);
     if (draft < 0)
-        return disk_fail(c, "make a private folder in", f->out);
+        return disk_fail(c, "create a private directory in", f->out);
     rights_resume(user);
     int rv = f->fill(f->ctx, path_of(draft).text);
     (void)rights_restore();

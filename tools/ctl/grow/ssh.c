@@ -233,7 +233,7 @@ static int make_socket_dir(struct ssh *s)
 {
     struct disk_path dir = {"/tmp/holdfast-ssh.XXXXXX"};
     if (!mkdtemp(dir.text))
-        return disk_fail(s->c, "make a folder in", "/tmp");
+        return disk_fail(s->c, "create a directory in", "/tmp");
     s->socket_dir = dir;
     if (lchown(dir.text, s->caller->user.uid, s->caller->user.gid) != 0)
         return disk_fail(s->c, "set the owner of", dir.text);
@@ -283,7 +283,7 @@ static int await_earlier_script(struct ssh *s)
                 "echo 'waiting for the last step of an interrupted command' >&2; "
                 "flock \"$folder\" rm -rf \"$folder\"; done",
         .shows_progress = true};
-    return ssh_run(s, "remove the folder of an interrupted command", &script);
+    return ssh_run(s, "remove the directory of an interrupted command", &script);
 }
 
 int ssh_open(struct ssh *s)

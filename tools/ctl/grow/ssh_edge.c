@@ -149,7 +149,8 @@ static int renew_file(struct ssh_edge *e, const char *file, size_t n_hosts)
     if (rc < 0)
         return ctl_fail(e->local.c, CTL_USAGE, "files", "%s", why.text);
     if (rc == CERTS_NO_CA)
-        return ctl_fail(e->local.c, CTL_USAGE, "files", CERTS " lacks the CA key for %s", file);
+        return ctl_fail(e->local.c, CTL_USAGE, "files", CERTS " does not contain the CA key for %s",
+                        file);
     if (disk_has(CERTS, file) && certs_renew_with_hosts(CERTS, disk_path(CERTS, file).text,
                                                         e->public_hosts, n_hosts, &why) < 0)
         ssh_say(e->local.c, SSH_LOCAL_NAME, "%s", why.text);

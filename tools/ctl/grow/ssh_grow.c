@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/grow/ssh_grow.h"
 
+#include "tools/ctl/setup/prose.h"
 #include "tools/ctl/setup/setup.h"
 
 enum { HISTORY_S = 3600 };
@@ -198,7 +199,8 @@ int ssh_grow_join(struct ssh_grow *g)
     if (rv == CTL_OK)
         rv = for_other_nodes(g, compare_price_timer);
     if (rv == CTL_OK)
-        ssh_say(g->local.c, "cluster", "all %u nodes are well", g->plan->n);
+        ssh_say(g->local.c, "cluster",
+                PROSE(g->local.c, "all %u nodes are healthy", "all %u nodes are well"), g->plan->n);
     return rv;
 }
 

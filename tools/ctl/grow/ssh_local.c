@@ -30,7 +30,8 @@ int ssh_local_open(struct ssh_local *l, struct ctl *c, const struct args *a, con
     const struct disk_path file = disk_path(p->dir, "cluster.conf");
     *l = (struct ssh_local){.c = c, .a = a, .place = p};
     if (args_given(a, "out"))
-        return ctl_fail(c, CTL_USAGE, "usage", "--ssh leaves no folder, so it takes no --out");
+        return ctl_fail(c, CTL_USAGE, "usage",
+                        "--out cannot be used with --ssh, which leaves no directory");
     if (!units_possible(p) || keeper_is_taken(p))
         return ctl_fail(c, CTL_USAGE, "usage",
                         "--ssh needs sudo, and an installation in " CTL_CONF_SYSTEM_DIR

@@ -313,6 +313,6 @@ int ssh_machine_check_link(struct ctl *c, struct ssh_link link, const char *addr
     return ctl_fail(c, CTL_UNAVAILABLE, "ports",
                     "%s cannot reach %s: %s. The node on %s is not running. Read 'journalctl -u "
                     "holdfast-ledger' there, and start it. If its data is damaged, see 'Reseed a "
-                    "node' in docs/operate/three-machines.md",
+                    "node' in docs/operate/recovery.md",
                     name_of(link.from), address, p.result.text, name_of(link.to));
 }

@@ -50,7 +50,7 @@ int disk_folders(struct ctl *c, const char *path)
     for (char *slash = p.text; slash[0] && (slash = strchr(slash + 1, '/')) != NULL;) {
         *slash = '\0';
         if (access(p.text, F_OK) != 0 && mkdir(p.text, 0700) != 0 && errno != EEXIST)
-            return disk_fail(c, "make the folder", p.text);
+            return disk_fail(c, "create the directory", p.text);
         *slash = '/';
     }
     return CTL_OK;
@@ -101,7 +101,7 @@ int disk_write(struct ctl *c, const char *dir, const char *name, const char *tex
     const struct disk_path draft =
         disk_path(dir, disk_format("%s.new-%ld", fresh.text, (long)getpid()).text);
     if (draft.text[0] == '\0')
-        return ctl_fail(c, CTL_USAGE, "files", "the path of %.80s in that folder is too long",
+        return ctl_fail(c, CTL_USAGE, "files", "the path of %.80s in that directory is too long",
                         fresh.text);
     remove_leftovers(dir, fresh.text);
 

@@ -40,11 +40,11 @@ int owner_check_programs(struct ctl *c, const struct place *p)
             return ctl_fail(c, CTL_USAGE, "programs", "%s: %s. It must be beside holdfastctl",
                             path.text, strerror(errno));
         if (user.other && child_run((const char *[]){path.text, "--version", NULL}, user, said))
-            return ctl_fail(c, CTL_USAGE, "programs",
-                            "the programs do not run as root, and other users cannot run them "
-                            "from %s. Move Holdfast to a folder that all can read, such as "
-                            "/opt/holdfast (%s)",
-                            p->bin, said);
+            return ctl_fail(
+                c, CTL_USAGE, "programs",
+                "the programs do not run as root, and other users cannot run them from %s. Move "
+                "Holdfast to a directory that all can read, such as /opt/holdfast (%s)",
+                p->bin, said);
     }
     return CTL_OK;
 }

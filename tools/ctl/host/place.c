@@ -24,7 +24,7 @@ static int make_absolute(struct ctl *c, const char *dir, char out[DISK_DIR_MAX])
         return disk_fail(c, "find", dir);
     int n = snprintf(out, DISK_DIR_MAX, "%s%s%s", cwd, strlen(cwd) > 0 ? "/" : "", dir);
     if (n >= DISK_DIR_MAX)
-        return ctl_fail(c, CTL_USAGE, "files", "the folder's path has more than %d bytes: %s",
+        return ctl_fail(c, CTL_USAGE, "files", "the directory path is longer than %d bytes: %s",
                         DISK_DIR_MAX - 1, dir);
     while (n > 1 && out[n - 1] == '/')
         out[--n] = '\0';
@@ -65,7 +65,7 @@ int place_find(struct ctl *c, const char *dir, struct place *p)
     if (!dir && (geteuid() == 0 || system_only))
         dir = CTL_CONF_SYSTEM_DIR;
     if (!dir && !has_home)
-        return ctl_fail(c, CTL_USAGE, "usage", "$HOME is not set: name a folder with --dir");
+        return ctl_fail(c, CTL_USAGE, "usage", "$HOME is not set: specify a directory with --dir");
     int rv = make_absolute(c, dir ? dir : own, p->dir);
     if (rv != CTL_OK)
         return rv;
@@ -137,24 +137,23 @@ static int refuse_remains(struct ctl *c, const struct place *p)
         "people.token",   "batches.token", "providers.key", "edit.token"};
     struct disk_path found;
     if (disk_has(p->dir, "node-1.conf"))
-        return ctl_fail(
-            c, CTL_USAGE, "exists",
-            "%s has a cluster of 'holdfastctl init', which setup and run do not manage. "
-            "Name another folder with --dir",
-            p->dir);
+        return ctl_fail(c, CTL_USAGE, "exists",
+                        "%s has a cluster of 'holdfastctl init', which setup and run do not "
+                        "manage. Specify another directory with --dir",
+                        p->dir);
     if (find_data(p, p->data.text, true, &found) || find_data(p, p->dir, false, &found))
         return ctl_fail(
             c, CTL_USAGE, "exists",
-            "%s exists, but %s has no %s. Nothing was changed. Put the configuration "
-            "of these data back. To begin anew, move data and configuration away.\n"
+            "%s exists, but %s has no %s. Nothing was changed. Restore the configuration that "
+            "belongs to this data. To start over, move data and configuration away.\n"
             "If the configuration is lost, first keep all charges for 'setup --restore': "
-            "holdfast-ledger salvage --data NODE_FOLDER --to NEW_BACKUP",
+            "holdfast-ledger salvage --data NODE_DIR --to NEW_BACKUP",
             found.text, p->dir, disk_has(p->dir, "node.conf") ? "cluster.conf" : "node.conf");
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++)
         if (disk_has(p->dir, ours[i]))
             return ctl_fail(c, CTL_USAGE, "exists",
-                            "%s/%s exists, and setup overwrites nothing. Move it away, or name "
-                            "another folder with --dir",
+                            "%s/%s exists, and setup overwrites nothing. Move it away, or specify "
+                            "another directory with --dir",
                             p->dir, ours[i]);
     return CTL_OK;
 }
@@ -164,7 +163,7 @@ int place_inspect(struct ctl *c, const struct place *p, enum place_holds *holds)
     if (access(p->dir, R_OK | X_OK) != 0 && errno != ENOENT)
         return errno == EACCES && p->system
                    ? ctl_fail(c, CTL_USAGE, "files", "you may not read %s: use sudo", p->dir)
-                   : disk_fail(c, "use the folder", p->dir);
+                   : disk_fail(c, "use the directory", p->dir);
     if (disk_has(p->dir, PLACE_WRITTEN) || disk_has(p->dir, PLACE_PENDING))
         *holds = PLACE_UNFINISHED;
     else if (disk_has(p->dir, "cluster.conf") &&

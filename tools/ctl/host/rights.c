@@ -73,7 +73,7 @@ int rights_lower_or_refuse(struct ctl *c, const struct place *p)
         return CTL_OK;
     return ctl_fail(c, CTL_USAGE, "files",
                     "%s belongs to another user, who can replace root's files in it. Check them, "
-                    "and give the folder and its files one owner",
+                    "and give the directory and its files one owner",
                     p->dir);
 }
 

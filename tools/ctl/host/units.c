@@ -59,10 +59,10 @@ int units_check(struct ctl *c, const struct place *p)
                             "--run, or --dir DIR",
                             shipped(p).text, names[i]);
     if (strpbrk(p->bin, "\"'\\%$\n"))
-        return ctl_fail(c, CTL_USAGE, "programs",
-                        "a unit cannot name programs in %s. Move Holdfast to a folder such as "
-                        "/opt/holdfast",
-                        p->bin);
+        return ctl_fail(
+            c, CTL_USAGE, "programs",
+            "a unit cannot name programs in %s. Move Holdfast to a directory such as /opt/holdfast",
+            p->bin);
     return CTL_OK;
 }
 

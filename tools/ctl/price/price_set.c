@@ -181,8 +181,9 @@ static void advise_value(struct ctl *c, const struct setting *s, const struct ar
         price_warn(c, "--%s %s is more than any known model costs for a million tokens", o->name,
                    typed);
     if (stored != price)
-        price_warn(c, "--%s %s cannot be true, so the price is $%s: see docs/providers/prices.md",
-                   o->name, typed, admin_price_print(stored, text));
+        price_warn(
+            c, "--%s %s is not plausible, so the price is $%s: see docs/providers/catalogues.md",
+            o->name, typed, admin_price_print(stored, text));
 }
 
 /* A provider that changes the input or the output usually changes these, too. */

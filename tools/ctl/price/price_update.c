@@ -438,8 +438,8 @@ static void tell_kept(struct ctl *c, const struct update *u)
     }
     if (n > 0)
         price_notice(c,
-                     "these prices were set by hand and stay, although the catalogue has others: "
-                     "%s. --accept MODEL takes the catalogue's",
+                     "these prices were set manually and are kept, although the catalogue differs: "
+                     "%s. --accept MODEL uses the catalogue price",
                      names);
 }
 
@@ -552,11 +552,10 @@ static void describe_loaded(const struct update *u, struct proto_text *note)
     const unsigned n = u->catalogue.n_rows - u->n_left;
     proto_text_printf(note, "OpenRouter's prices of %u model%s are loaded.", n, n == 1 ? "" : "s");
     if (u->n_left > 0)
-        proto_text_printf(
-            note,
-            " Doubtful or set by hand, and so not changed: %u. See 'holdfastctl price "
-            "update'.",
-            (unsigned)u->n_left);
+        proto_text_printf(note,
+                          " Prices that look wrong or were set manually are not changed: %u. See "
+                          "'holdfastctl price update'.",
+                          (unsigned)u->n_left);
 }
 
 bool price_update_openrouter(const struct ctl *c, const char *config, const char *base_url,

@@ -103,7 +103,7 @@ static int send_sections(struct adopt *d)
     else
         out_bool(c, c->out, "changed", false);
     if (rv == CTL_UNWELL)
-        provider_notice(c, "the file stays as it is: run this again when all edges are well");
+        provider_notice(c, "the file was not changed: run this again when all edges are healthy");
     if (rv == CTL_OK)
         tell_sections(d);
     return rv;

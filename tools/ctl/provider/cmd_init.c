@@ -229,7 +229,8 @@ static int init_cluster(struct ctl *c, const struct args *a)
     int rv = ctl_open(c, true);
     struct init n = {.c = c, .dir = provider_secrets_folder(c)};
     if (rv == CTL_OK && restarts && !disk_has(n.dir.text, PLACE_DONE))
-        return ctl_fail(c, CTL_USAGE, "usage", "--restart needs a folder of 'holdfastctl setup'");
+        return ctl_fail(c, CTL_USAGE, "usage",
+                        "--restart needs a directory created by 'holdfastctl setup'");
     for (; rv == CTL_OK && *step; step++)
         rv = (*step)(&n);
     if (rv == CTL_OK && restarts)

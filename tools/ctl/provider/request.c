@@ -75,7 +75,7 @@ static void advise_on_path(struct ctl *c, yyjson_mut_val *body)
     yyjson_mut_val *status = yyjson_mut_obj_get(yyjson_mut_obj_get(c->out, "check"), "status");
     const char *url = yyjson_mut_get_str(yyjson_mut_obj_get(body, "base_url"));
     if (url && yyjson_mut_get_int(status) == 404 && !strstr(url, "/v1"))
-        provider_notice(c, "--base-url may lack its path: most end with /v1");
+        provider_notice(c, "--base-url may be missing its path: most end with /v1");
 }
 
 int provider_change(struct ctl *c, const struct args *a, const char *verb, yyjson_mut_val *body)

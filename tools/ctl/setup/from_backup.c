@@ -111,8 +111,8 @@ static int choose_backup_again(struct setup *s)
         return rv;
     if (strcmp(setup_text(facts, "org"), setup_text(s->record, "org")) != 0)
         return ctl_fail(s->c, CTL_USAGE, "exists",
-                        "a restore of another organisation's backup was begun in %s. To begin "
-                        "anew, move that folder away",
+                        "a restore of another organisation's backup was started in %s. To start "
+                        "over, move that directory away",
                         s->place.dir);
     note_in_record(s, facts);
     return setup_write_record(s->c, s->place.dir, s->record);
@@ -127,7 +127,7 @@ static int check_same_backup(struct setup *s)
         return CTL_OK;
     return ctl_fail(s->c, CTL_USAGE, "exists",
                     "%s is restored already. To finish that, repeat 'setup' without --restore. To "
-                    "begin anew, move the configuration in %s and the data in %s away",
+                    "start over, move the configuration in %s and the data in %s away",
                     restored, s->place.dir, s->place.data.text);
 }
 

@@ -24,9 +24,10 @@ static int refuse_other_flags(struct setup *s)
     yyjson_mut_obj_iter flags = yyjson_mut_obj_iter_with(setup_flags(s));
     while ((key = yyjson_mut_obj_iter_next(&flags)) != NULL)
         if (!yyjson_mut_equals_str(key, "join"))
-            return ctl_fail(s->c, CTL_USAGE, "usage",
-                            "--join and --%s exclude each other: the folder has all settings",
-                            yyjson_mut_get_str(key));
+            return ctl_fail(
+                s->c, CTL_USAGE, "usage",
+                "--join and --%s exclude each other: the join directory contains all settings",
+                yyjson_mut_get_str(key));
     return CTL_OK;
 }
 
@@ -109,23 +110,24 @@ static int check_cluster(struct setup *s, const char *dir, yyjson_mut_val **stat
     if (await_status(s, dir, status) != CTL_OK) {
         char cause[CTL_ERROR_MAX];
         memcpy(cause, s->c->error, sizeof cause);
-        return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
-                        "the cluster does not answer. Was the first machine restarted after "
-                        "'holdfastctl grow', and does its firewall let this one in? After a "
-                        "restore, make a new folder. If the majority is lost for good, see 'setup "
-                        "--survivor' (%s)",
-                        cause);
+        return ctl_fail(
+            s->c, CTL_UNAVAILABLE, "unavailable",
+            "the cluster does not answer. Was the first machine restarted after 'holdfastctl "
+            "grow', and does its firewall let this one in? After a restore, create a new join "
+            "directory. If the majority is permanently lost, see 'setup --survivor' (%s)",
+            cause);
     }
     yyjson_mut_val *row = member(*status, own_id(s));
     if (yyjson_mut_get_bool(yyjson_mut_obj_get(row, "reachable")))
-        return ctl_fail(s->c, CTL_REFUSED, "exists",
-                        "node %u is a member already, and still runs. Two machines must never be "
-                        "the same node: turn the old one off for good, and then join with --seed",
-                        own_id(s));
+        return ctl_fail(
+            s->c, CTL_REFUSED, "exists",
+            "node %u is already a member, and is still running. Two machines must never be the "
+            "same node: shut the old one down permanently, and then join with --seed",
+            own_id(s));
     if (!row || args_given(s->a, "seed"))
         return CTL_OK;
     return ctl_fail(s->c, CTL_REFUSED, "exists",
-                    "node %u is a member already. If its machine was lost, add --seed", own_id(s));
+                    "node %u is already a member. If its machine was lost, add --seed", own_id(s));
 }
 
 int setup_check_edge_flags(struct setup *s)
@@ -147,12 +149,12 @@ static int check_ledger_answers(struct setup *s, const char *dir)
     if (rv != CTL_UNAVAILABLE)
         return rv;
     yyjson_mut_val *node = yyjson_mut_arr_get_first(yyjson_mut_obj_get(status, "nodes"));
-    return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
-                    "the cluster does not answer. Does it run, was it restarted after 'add-edge "
-                    "--node-host', and does its firewall let this machine in? If it was restored "
-                    "since, this folder is outdated: make a new one with 'holdfastctl add-edge' "
-                    "(%s: %s)",
-                    setup_text(node, "address"), setup_text(node, "detail"));
+    return ctl_fail(
+        s->c, CTL_UNAVAILABLE, "unavailable",
+        "the cluster does not answer. Does it run, was it restarted after 'add-edge --node-host', "
+        "and does its firewall let this machine in? If it was restored since, this directory is "
+        "outdated: create a new one with 'holdfastctl add-edge' (%s: %s)",
+        setup_text(node, "address"), setup_text(node, "detail"));
 }
 
 /* An autoscaler can use one folder for years. A node would only close the connection. */
@@ -164,8 +166,8 @@ static int check_folder_age(struct setup *s, const char *dir)
     if (net_dates_check(file.text, NET_DATES_CHAIN, why, sizeof why) == 0)
         return CTL_OK;
     return ctl_fail(s->c, CTL_USAGE, "files",
-                    "%s. If this machine's clock is right, make a new folder with 'holdfastctl "
-                    "add-edge'",
+                    "%s. If this machine's clock is right, create a new join directory with "
+                    "'holdfastctl add-edge'",
                     why);
 }
 
@@ -199,7 +201,7 @@ int setup_read_join(struct setup *s)
             : NULL;
     if (!node || !disk_has(dir, PLACE_PENDING))
         return ctl_fail(s->c, CTL_USAGE, "usage",
-                        "--join: %s is not a machine's folder from 'holdfastctl grow' (%s)", dir,
+                        "--join: %s is not a join directory from 'holdfastctl grow' (%s)", dir,
                         why);
     rv = check_address(s, node->peer);
     if (rv == CTL_OK)
@@ -219,8 +221,8 @@ int setup_check_join(struct setup *s)
     /* A record gets its flags when a setup installs it. */
     if (setup_is_edge_only(s) && !yyjson_mut_obj_get(s->record, "flags"))
         return ctl_fail(s->c, CTL_USAGE, "usage",
-                        "%s is a folder from 'add-edge'. Name it with --join, and a new folder "
-                        "with --dir",
+                        "%s is a join directory from 'add-edge'. Specify it with --join, and a new "
+                        "directory with --dir",
                         s->place.dir);
     if (!dir || s->found == PLACE_NOTHING)
         return CTL_OK;
@@ -235,13 +237,14 @@ int setup_check_join(struct setup *s)
         return CTL_OK;
     if (setup_is_edge_only(s) || disk_has(dir, PLACE_EDGE_ONLY))
         return ctl_fail(s->c, CTL_USAGE, "exists",
-                        "--join: %s has another installation. To run %s beside it, name a new "
-                        "folder with --dir",
+                        "--join: %s has another installation. To run %s beside it, specify a new "
+                        "directory with --dir",
                         s->place.dir, dir);
-    return ctl_fail(s->c, CTL_USAGE, "exists",
-                    "--join: %s has another node than that of %s, so this machine has not joined. "
-                    "If nothing needs that node, stop it, and move its configuration and %s away",
-                    s->place.dir, dir, s->place.data.text);
+    return ctl_fail(
+        s->c, CTL_USAGE, "exists",
+        "--join: %s contains a different node from the one in %s, so this machine has not joined. "
+        "If nothing needs that node, stop it, and move its configuration and %s away",
+        s->place.dir, dir, s->place.data.text);
 }
 
 int setup_take_ca_keys(struct setup *s)

@@ -99,7 +99,7 @@ static int take_url(struct ctl *c, const char *text, void *ctx)
     if (p->id == PROVIDER_ANTHROPIC && fnmatch("*/v1", url, 0) != 0)
         memcpy(url + n, "/v1", 4); /* as its SDKs do */
     if (!strchr(authority, '/'))
-        return refuse(c, "the URL lacks its path: most likely it is %s/v1", url);
+        return refuse(c, "the URL is missing its path: most likely it is %s/v1", url);
     memcpy(p->url, url, sizeof url);
     return CTL_OK;
 }

@@ -56,7 +56,7 @@ static int recover(struct setup *s, const char *data)
         return rv;
     if (disk_has(data, "vote") && !setup_restore_was_interrupted(s))
         return ctl_fail(s->c, CTL_USAGE, "exists",
-                        "%s has data: first move that folder away. To keep these data, repeat "
+                        "%s has data: first move that directory away. To keep the data, repeat "
                         "'setup' without --restore and --seed",
                         data);
     if (s->place.system)
@@ -81,8 +81,8 @@ int setup_check_data(struct setup *s)
         rv = ctl_fail(s->c, CTL_USAGE, "exists", "'setup --survivor' was interrupted: repeat it");
     else if (!disk_has(data, "vote"))
         rv = ctl_fail(s->c, CTL_USAGE, "exists",
-                      "%s is set up, but %s has no data. Nothing was changed. Bring the data back, "
-                      "with --restore or --seed. To begin anew, move %s away",
+                      "%s is set up, but %s has no data. Nothing was changed. Recover the data "
+                      "with --restore or --seed. To start over, move %s away",
                       s->place.dir, data, s->place.dir);
     free(data);
     base_conf_free(conf);

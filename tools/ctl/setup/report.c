@@ -202,15 +202,22 @@ static void add_uuid_notice(struct setup *s, yyjson_mut_val *notices)
     if (s->node_moved) { /* An edge could not reach the node with this cluster.conf. */
         add_line(
             s->c, notices,
-            "The cluster has a new UUID. An autoscaler needs a new folder from 'holdfastctl "
-            "add-edge'. For each added edge, run: %s",
+            PROSE(s->c,
+                  "The cluster has a new UUID. An autoscaler needs a new join directory from "
+                  "'holdfastctl add-edge'. For each added edge, run: %s",
+                  "The cluster has a new UUID. An autoscaler needs a new folder from 'holdfastctl "
+                  "add-edge'. For each added edge, run: %s"),
             place_command(&s->place, "add-edge --host EDGE --node-host THIS_MACHINE --ssh").text);
         return;
     }
-    add_line(s->c, notices,
-             "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart it. "
-             "An autoscaler needs a new folder from 'holdfastctl add-edge'.",
-             s->place.dir);
+    add_line(
+        s->c, notices,
+        PROSE(s->c,
+              "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart "
+              "it. An autoscaler needs a new join directory from 'holdfastctl add-edge'.",
+              "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart "
+              "it. An autoscaler needs a new folder from 'holdfastctl add-edge'."),
+        s->place.dir);
 }
 
 static void add_survivor_notices(struct setup *s, yyjson_mut_val *notices)
@@ -221,9 +228,13 @@ static void add_survivor_notices(struct setup *s, yyjson_mut_val *notices)
     add_line(c, notices, "This node is now a cluster of one, with its log up to %s.",
              setup_text(facts, "last_time"));
     add_line(c, notices,
-             "What only the other nodes had stored is lost: later calls are not charged, and keys "
-             "that were revoked later work again.");
-    add_line(c, notices, "The old data stay in %s.", setup_text(facts, "old_data"));
+             PROSE(c,
+                   "Anything stored only on the other nodes is lost. Calls after that time are not "
+                   "charged, and keys revoked after that time are valid again.",
+                   "What only the other nodes had stored is lost: later calls are not charged, and "
+                   "keys that were revoked later work again."));
+    add_line(c, notices, PROSE(c, "The old data is kept in %s.", "The old data stay in %s."),
+             setup_text(facts, "old_data"));
     add_uuid_notice(s, notices);
     add_line(c, notices,
              PROSE(c, "Alerts and card payments are paused. Enter any lost payments, then run: %s",
@@ -255,8 +266,11 @@ static void add_new_configuration_notices(struct setup *s, yyjson_mut_val *notic
             "Make new folders for other machines with 'holdfastctl grow' or 'add-edge'."));
     if (!setup_text(s->record, "org")[0])
         add_line(c, notices,
-                 "The backup does not say which organisation is yours, so the link has all rights. "
-                 "Name yours as operator_org in [web] of edge.conf.");
+                 PROSE(c,
+                       "The backup does not say which organisation is yours, so the link has all "
+                       "rights. Set operator_org to yours in the [web] section of edge.conf.",
+                       "The backup does not say which organisation is yours, so the link has all "
+                       "rights. Name yours as operator_org in [web] of edge.conf."));
     if (setup_backup_number(s, "members") > 0 || setup_backup_number(s, "channels") > 0)
         add_line(
             c, notices,
@@ -274,9 +288,14 @@ static void add_foreign_link_notice(struct setup *s, yyjson_mut_val *notices)
     char host[REACH_HOST_MAX];
     const char *link = setup_text(s->c->out, "link");
     if (reach_host_of(link, host) && reach_is_ip(host) && reach_cannot_listen(host, 0))
-        add_line(s->c, notices,
-                 "The dashboard's address %s is not this machine's. Unless it leads here, run: %s",
-                 host, place_command(&s->place, "expose --host NAME").text);
+        add_line(
+            s->c, notices,
+            PROSE(
+                s->c,
+                "The dashboard address %s does not belong to this machine. Unless it is forwarded "
+                "here, run: %s",
+                "The dashboard's address %s is not this machine's. Unless it leads here, run: %s"),
+            host, place_command(&s->place, "expose --host NAME").text);
 }
 
 /* The restore does not make that folder, because its disk may not be mounted yet. */
@@ -293,8 +312,11 @@ static void add_daily_folder_notice(struct setup *s, yyjson_mut_val *notices)
     if (is_chosen && !disk_has(folder, ".") &&
         base_conf_bool(conf, "backup", "daily", &daily, why) == 0 && daily)
         add_line(s->c, notices,
-                 "This machine lacks %s, the folder of the daily backups. Mount its disk, and "
-                 "run: %s",
+                 PROSE(s->c,
+                       "The directory for daily backups, %s, does not exist on this machine. Mount "
+                       "its disk, and run: %s",
+                       "This machine lacks %s, the folder of the daily backups. Mount its disk, "
+                       "and run: %s"),
                  folder, place_command(&s->place, "backup --daily on").text);
     base_conf_free(conf);
 }
@@ -307,14 +329,22 @@ static void add_moved_notice(struct setup *s, yyjson_mut_val *notices)
     if (s->node_moved && own_edge_read(&edge, s->place.dir, why) == 0 &&
         !reach_is_loopback(edge.api.listen))
         add_line(s->c, notices,
-                 "This machine lacks the old one's address, so the node listens on 127.0.0.1. The "
-                 "edge still serves other machines, on %s.",
+                 PROSE(s->c,
+                       "This machine does not have the address of the old one, so the node listens "
+                       "on 127.0.0.1. The edge still serves other machines, on %s.",
+                       "This machine lacks the old one's address, so the node listens on "
+                       "127.0.0.1. The edge still serves other machines, on %s."),
                  edge.api.listen);
     else
-        add_line(s->c, notices,
-                 "This machine lacks the old one's address, so Holdfast listens on 127.0.0.1. To "
-                 "serve other machines, run 'holdfastctl grow' with --open-edge, or: %s",
-                 place_command(&s->place, "expose --host NAME").text);
+        add_line(
+            s->c, notices,
+            PROSE(s->c,
+                  "This machine does not have the address of the old one, so Holdfast listens on "
+                  "127.0.0.1. To serve other machines, run 'holdfastctl grow' with --open-edge, "
+                  "or: %s",
+                  "This machine lacks the old one's address, so Holdfast listens on 127.0.0.1. To "
+                  "serve other machines, run 'holdfastctl grow' with --open-edge, or: %s"),
+            place_command(&s->place, "expose --host NAME").text);
 }
 
 static void add_kept_configuration_notices(struct setup *s, yyjson_mut_val *notices)
@@ -322,8 +352,11 @@ static void add_kept_configuration_notices(struct setup *s, yyjson_mut_val *noti
     struct ctl *c = s->c;
     if (s->left_others)
         add_line(c, notices,
-                 "This node is now a cluster of one. Keep the old machines off. For new ones, run "
-                 "'holdfastctl grow'.");
+                 PROSE(c,
+                       "This node is now a cluster of one. Keep the old machines off. To add new "
+                       "machines, run 'holdfastctl grow'.",
+                       "This node is now a cluster of one. Keep the old machines off. For new "
+                       "ones, run 'holdfastctl grow'."));
     if (s->moved_to_loopback)
         add_moved_notice(s, notices);
     add_foreign_link_notice(s, notices);
@@ -377,7 +410,9 @@ static void add_price_notice(struct setup *s, yyjson_mut_val *notices)
     if (s->has_own_prices)
         return;
     if (lacks_built_in_price(preset->example_model) || lacks_built_in_price(preset->usual_models))
-        add_line(s->c, notices, "Usual models of %s have no price yet. Before a call, run: %s",
+        add_line(s->c, notices,
+                 PROSE(s->c, "Common models of %s have no price yet. Before you call them, run: %s",
+                       "Usual models of %s have no price yet. Before a call, run: %s"),
                  preset->title, place_command(&s->place, "price update").text);
 }
 

@@ -71,7 +71,7 @@ static struct disk_path find_difference(const struct cluster_conf *file,
 {
     for (const struct cluster_node *n = known->nodes; n < known->nodes + known->n_nodes; n++) {
         if (!cluster_conf_node(file, n->id))
-            return disk_format("it lacks node %u", n->id);
+            return disk_format("node %u is missing from it", n->id);
         if (n->announced_peer[0])
             return disk_format("it has node %u at %s, not at %s", n->id, n->peer,
                                n->announced_peer);
@@ -230,11 +230,12 @@ static int migrate(struct setup *s)
 {
     if (SETUP_RUN_LEDGER(s, "node.conf", "migrate") == CTL_OK)
         return CTL_OK;
-    return ctl_fail(s->c, CTL_USAGE, "failed",
-                    "the backup is restored, but not migrated: see docs/operate/migrate.md. Mend "
-                    "the cause, and run this as the node's user: holdfast-ledger migrate --config "
-                    "%s\nThen repeat 'setup' without --restore",
-                    place_quoted(disk_path(s->place.dir, "node.conf").text).text);
+    return ctl_fail(
+        s->c, CTL_USAGE, "failed",
+        "the backup is restored, but not migrated: see docs/operate/migrate.md. Fix the cause, and "
+        "run this as the node's user: holdfast-ledger migrate --config %s\n"
+        "Then repeat 'setup' without --restore",
+        place_quoted(disk_path(s->place.dir, "node.conf").text).text);
 }
 
 bool setup_restore_was_interrupted(struct setup *s)

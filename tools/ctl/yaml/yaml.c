@@ -208,7 +208,7 @@ static yyjson_mut_val *read_mapping(struct reader *r, unsigned depth)
             return refuse(r, "a key is no text. Is a template such as {{ x }} not filled in?");
         if (key && r->strict) {
             if (tree_lists(own_keys, yyjson_mut_get_str(key)))
-                return refuse(r, "this field is given twice. Does a new entry lack its \"- \"?");
+                return refuse(r, "this field is given twice. Is a new entry missing its \"- \"?");
             yyjson_mut_arr_add_str(r->doc, own_keys, yyjson_mut_get_str(key));
         }
         yyjson_mut_val *v = key && advance(r) ? read_node(r, depth + 1) : NULL;
