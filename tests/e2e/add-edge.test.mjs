@@ -61,7 +61,7 @@ test('F67_a_second_edge_runs_on_the_same_machine', async (t) => {
     const [make, install] = under('sh');
     await type([first], make);
     assert.match((await first.trySetup(['--join', 'edge-10'])).stderr, /has another installation.*--dir/);
-    await assert.rejects(first.shell('holdfastctl setup --dir edge-10'), /Name it with --join/);
+    await assert.rejects(first.shell('holdfastctl setup --dir edge-10'), /Specify it with --join/);
     const second = new Program('bash', ['-c', `exec ${install}`], { cwd: first.home, env: first.env });
     first.started.push(second);
     await second.waitLine(/runs until/);
@@ -101,7 +101,7 @@ test('F67_add_edge_and_its_folder', async (t) => {
         assert.match((await other.trySetup([...folder, '--seed'])).stderr, /--seed needs a node/);
         assert.match((await other.trySetup([...folder, '--timeout', '1'])).stderr, /was it restarted.*127.0.0.9:\d+: /);
         const later = { ...preloading('holdfast-calendar.so'), HOLDFAST_CALENDAR_S: String(Number(process.env.HOLDFAST_CALENDAR_S ?? 0) + 826 * 86_400) };
-        assert.match((await other.trySetup(folder, later)).stderr, /edge-10.pem has expired.*make a new folder/);
+        assert.match((await other.trySetup(folder, later)).stderr, /edge-10.pem has expired.*create a new join directory/);
         assert.ok(!existsSync(other.dir));
         await first.started.at(-1).end();
         await first.run();

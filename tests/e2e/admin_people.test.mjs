@@ -67,7 +67,7 @@ test('F34_a_text_that_is_no_address_and_no_number_names_no_member', async () => 
         ]) {
             assert.equal((await who.send(route, body)).json.error.field, field, `${route}: '${text}'`);
         }
-        assert.match((await asOperator('member', 'show', '--org', 'blanks', '--member', text)).stderr, /expected an e-mail address, a number, or me/);
+        assert.match((await asOperator('member', 'show', '--org', 'blanks', '--member', text)).stderr, /expected an email address, a number, or me/);
     }
     assert.equal((await tenant.ctl('member', 'show', '--member', ` #${ann.member} `)).email, ann.email);
 });

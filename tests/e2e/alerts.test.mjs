@@ -45,7 +45,7 @@ test('F48_a_follower_that_gets_nothing_raises_an_alert_though_it_lacks_few_entri
         ['holdfast_ledger_peer_stuck_seconds', { ...node(1), peer: '3' }, '0+15x40'],
     ], {
         HoldfastPeerStuck: [{ exp_labels: { ...node(1), peer: '3' },
-            summary: 'Node 3 lacks committed entries and has stored none for 360 s' }],
+            summary: 'Node 3 is missing committed entries and has made no progress for 360 s' }],
         HoldfastNodeStuck: [{ exp_labels: node(3),
             summary: 'Node ledger-3 has applied nothing for two minutes, while others have' }],
     });
@@ -61,7 +61,7 @@ test('F48_followers_that_get_on_and_idle_nights_raise_none', { skip }, (t) => {
 });
 
 test('F20_alerts_that_reach_nobody_raise_one_for_the_operator', { skip }, (t) => {
-    const summary = "Alerts about spending do not arrive. 'holdfastctl outbox list' says why; without an edge that has a [courier] section nobody sends them";
+    const summary = "Spending alerts are not being delivered. 'holdfastctl outbox list' says why; delivery requires an edge with a [courier] section";
     const fires = { HoldfastAlertsWait: [{ exp_labels: {}, summary }] };
     const series = (name, values) => [1, 2].map((n) => [`holdfast_ledger_alerts_${name}`, node(n), values]);
     judge(t, series('waiting', '0 1x200'), fires, 20);
@@ -80,7 +80,7 @@ test('F48_other_causes_for_which_every_call_is_refused_raise_an_alert', { skip }
         ['holdfast_edge_price_version', edge(1), '0x40'],
         ['holdfast_edge_price_version', edge(2), '3x40'],
     ], {
-        HoldfastTimeAhead: critical({}, "The ledger's time is ahead. From ten minutes on, every call is refused: correct the clocks, then run 'holdfastctl cluster set-time'"),
+        HoldfastTimeAhead: critical({}, "The ledger's time is ahead. Once it is ten minutes ahead, every call is refused: correct the clocks, then run 'holdfastctl cluster set-time'"),
         HoldfastEdgeRefuses: critical({ instance: 'edge-1' }, "Edge edge-1 answers most calls with 503: see its log, and 'holdfastctl status'"),
         HoldfastNoPrices: critical(edge(1), "Edge edge-1 has no prices, so it refuses every call: run 'holdfastctl price import --built-in'"),
     });
@@ -94,7 +94,7 @@ test('F48_a_node_that_went_back_and_caught_up_between_two_scrapes_raises_an_aler
     ]), {
         HoldfastGoneBack: [{
             exp_labels: { severity: 'critical', ...node(2) },
-            summary: "Node ledger-2 was put back to an old copy of its data, which can lose charges. Seed a node instead; 'holdfastctl status' says whether it has caught up",
+            summary: "Node ledger-2 was reverted to an old copy of its data, which can lose charges. Seed a node instead; 'holdfastctl status' says whether it has caught up",
         }],
     });
 });
@@ -102,6 +102,6 @@ test('F48_a_node_that_went_back_and_caught_up_between_two_scrapes_raises_an_aler
 test('F80_a_provider_without_a_token_raises_an_alert', { skip }, (t) => {
     const provider = 'a provider without a token';
     judge(t, [['holdfast_edge_errors_total', { instance: 'edge-1', code: 'provider_token_missing' }, '0+5x40']], {
-        HoldfastProviderFails: [{ exp_labels: { instance: 'edge-1', provider }, summary: `More than a tenth of the calls to ${provider} fail` }],
+        HoldfastProviderFails: [{ exp_labels: { instance: 'edge-1', provider }, summary: `More than a tenth of the calls to ${provider} are failing` }],
     });
 });

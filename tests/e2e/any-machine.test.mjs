@@ -119,7 +119,7 @@ test('F86_a_grown_cluster_shares_its_CAs_and_moves', async (t) => {
     await t.test('a join succeeds only when the old machine is off, and the new node follows', async () => {
         await grow(second, '--hosts 127.0.0.5,127.0.0.6,127.0.0.8 --share-ca --force');
         const replace = ['--join', folderOf(second, 3), '--seed'];
-        await assert.rejects(spare.setup(...replace), /node 3 is a member already, and still runs/);
+        await assert.rejects(spare.setup(...replace), /node 3 is already a member, and is still running/);
         await cutPower(third);
         await until('two nodes to lead', () => second.ctl('status', '--timeout', '1'));
         // The node listens where nobody looks for it, as if a firewall closed its port.

@@ -55,7 +55,7 @@ test('a_wrong_plan_changes_nothing', async (t) => {
         [[], /one of --host NAME, --proxy URL/],
         [['--host', `https://${NAME}`, ...local], /without https:/],
         [['--host', NAME, '--cert', mine.cert], /--cert needs --key/],
-        [['--host', `a.${NAME}`, ...local, '--cert', mine.cert, '--key', mine.key], /lacks the name a\.llm/],
+        [['--host', `a.${NAME}`, ...local, '--cert', mine.cert, '--key', mine.key], /does not include the name a\.llm/],
         [['--host', NAME, ...local, '--cert', mine.cert, '--key', other.key], /is not the key/],
         [['--off', '--port', webPort], /must differ/],
         [['--off', '--port', new URL(machine.env.OPENAI_BASE_URL).port], /the port is in use/],
@@ -82,7 +82,7 @@ test('with_the_ca_of_setup', async () => {
     assert.ok((await machine.ctl('web')).link.startsWith(`${made.url}/#/join/`));
     await listsProviders();
     assert.equal((await expose('--show')).ca, text('certs/web-ca.crt'));
-    assert.doesNotMatch((await check()).stderr, /lacks the name/);
+    assert.doesNotMatch((await check()).stderr, /does not include the name/);
 
     const children = childrenOf(keeper.pid);
     assert.equal((await expose(...args)).edge, 'reloaded');
@@ -107,7 +107,7 @@ test('F102 holdfastctl mail keeps only settings that have sent a test, and the r
     assert.match((await testOnly()).stderr, /no mail server is set up/);
     for (const [args, cause] of [
         [['127.0.0.1:9'], /expected smtp:/],
-        [['smtp://ann:secret@127.0.0.1:9'], /takes no login/],
+        [['smtp://ann:secret@127.0.0.1:9'], /must not contain a login/],
         [[`${relay.url}\nsmtp_plain = true`], /--server/],
         [[relay.url], /give --password-file/],
         [['smtp://127.0.0.1:9', '--password-file', file], /nothing was changed.*connect/s],
@@ -134,7 +134,7 @@ test('a_url_that_was_changed_by_hand_is_noticed', async () => {
     const conf = text('edge.conf');
     assert.equal((await tryCtl('web')).stderr, '');
     replace(machine.file('edge.conf'), conf.replaceAll(NAME, 'other.example.test'));
-    assert.match((await check()).stderr, /\[web\] cert: \S+ lacks the name other\.example\.test[^]*\[tls\] cert: \S+ lacks the name other/);
+    assert.match((await check()).stderr, /\[web\] cert: \S+ does not include the name other\.example\.test[^]*\[tls\] cert: \S+ does not include the name other/);
     assert.match((await tryCtl('member', 'invite', '--email', 'ann@example.com', '--role', 'member')).stderr, /links lead to https:..llm.*edge.conf has https:..other/);
     replace(machine.file('edge.conf'), conf);
 });

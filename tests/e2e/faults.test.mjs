@@ -140,5 +140,5 @@ test('F48_F51_a_disk_that_hangs_and_an_archive_that_fails_are_named', async () =
     shim.mend();
     await cluster.killNode(1);
     await cluster.startNode(1);
-    await unwell('unarchived', /Mend the archive.*cluster.conf\/archive/, 'HoldfastArchiveFails');
+    await unwell('unarchived', /Fix the archive.*cluster.conf\/archive/, 'HoldfastArchiveFails');
 });

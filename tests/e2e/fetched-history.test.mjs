@@ -145,7 +145,7 @@ test('F94_under_a_retention_status_says_how_to_copy_the_only_log', async (t) => 
     await upgrade(cluster, 2);
     const wanted = await until('a warning', async () => (await cluster.ctl('status', '--wait', '25')).attention.find(({ kind }) => kind === 'history'));
     assert.equal(wanted.text, line);
-    assert.match(wanted.advice, /^Back up node 1, and copy the backup's folder 'log' to the machine of node 2\./);
+    assert.match(wanted.advice, /^Back up node 1, and copy the backup's 'log' directory to the machine of node 2\./);
     const backup = join(temporary(t), 'backup');
     await succeeds(cluster.ledger('backup', 1, '--to', backup));
     await cluster.endNode(2);

@@ -41,7 +41,7 @@ test('F67_common_mistakes_are_told_the_next_step', async (t) => {
         assert.match(said, /connection refused.*holdfastctl run/);
     }
     assert.match((await attempt(m, 'holdfast-ledger', 'backup', '--config', m.file('node.conf'), '--to', 'no/such')).stderr,
-        /folder above it must exist/);
+        /parent directory must exist/);
 
     await m.run();
     assert.match(await (await m.call('openai/gpt-4o')).text(), /knows it as 'gpt-4o'/);

@@ -355,5 +355,5 @@ test('setup --restore at another address prints a link that works, and names the
     const daily = await tryCtl(machine, 'daily');
     assert.match(daily.stdout + daily.stderr, /backup --daily on/);
     const refusal = await machine.shell('holdfastctl setup --dir added --join edge-10 --timeout 1 2>&1 || true');
-    assert.match(refusal, /If it was restored since, this folder is outdated/);
+    assert.match(refusal, /If it was restored since, this directory is outdated/);
 });

@@ -95,7 +95,7 @@ test('F67_the_recipe_grows_one_machine_into_three', async (t) => {
     await t.test('F43_the_first_machine_comes_back_with_only_the_keys_of_the_CAs', async () => {
         machines[0] = await lose(t, machines[0]);
         await second.shell('cd holdfast/certs && rm *-ca.key ctl.pem *-[13][.-]*'); // As without --share-ca.
-        await assert.rejects(type(machines, `sudo holdfastctl grow --hosts ${HOSTS}`, second), /lacks the keys of the authorities. Copy/);
+        await assert.rejects(type(machines, `sudo holdfastctl grow --hosts ${HOSTS}`, second), /does not contain the CA keys. Copy/);
         await second.shell(`cp ${first.dir}/certs/*-ca.key holdfast/certs`);
         await type(machines, `sudo holdfastctl grow --hosts ${HOSTS}`, second);
         await type(machines, "scp -r machine-1 10.0.0.1: && ssh -t 10.0.0.1 'sudo holdfastctl setup --join machine-1 --seed'", second);
@@ -131,7 +131,7 @@ test('F45_a_lost_machine_is_restored_by_the_manual', async (t) => {
     };
     await refuses(old, restore, /first stop the node and the edge/);
     const fresh = await lose(t, old, 'holdfast-config.tar.gz', 'backup');
-    await refuses(old, restore, /has data: first move that folder away/);
+    await refuses(old, restore, /has data: first move that directory away/);
     await refuses(fresh, restore, /first copy the lost machine's configuration/);
     await refuses(fresh, [...restore, '--seed'], /excludes --seed/);
     await type([fresh], linesUnder(BACKUP, 'Restore')[0]);
@@ -162,7 +162,7 @@ test('F67_growing_refuses_what_is_unsafe_and_seeds_where_the_log_is_trimmed', as
 
     const alone = new Machine(t, await startMock(t));
     await alone.setup(...FREE_PORTS);
-    await assert.rejects(alone.setup(...folder(2)), /has another node than that of .*machine-2, so this machine has not joined/);
+    await assert.rejects(alone.setup(...folder(2)), /contains a different node from the one in .*machine-2, so this machine has not joined/);
 
     await first.run();
     assert.equal((await first.call()).status, 200, 'the first edge is as it was');
@@ -171,10 +171,10 @@ test('F67_growing_refuses_what_is_unsafe_and_seeds_where_the_log_is_trimmed', as
     await third.start('setup', '--run', ...folder(3)).waitLine(/runs until/);
     await third.started.at(-1).waitLine(/copied +state of node/);
     assert.equal((await second.trySetup(folder(2))).status, 0, 'the same join again');
-    assert.match((await second.trySetup(folder(3))).stderr, /has another node/);
+    assert.match((await second.trySetup(folder(3))).stderr, /contains a different node/);
     await keeper.end();
     second.dir = join(second.home, 'empty');
-    assert.match((await second.trySetup(folder(2))).stderr, /node 2 is a member already/);
+    assert.match((await second.trySetup(folder(2))).stderr, /node 2 is already a member/);
     await first.ctl('cluster', 'remove', '--node', '2');
     await second.start('setup', '--run', ...folder(2)).waitLine(/runs until/);
     await first.ctl('status', '--strict', '--wait', '60');

@@ -127,7 +127,7 @@ test('F34_each_row_of_a_file_has_its_verdict_and_a_second_sending_mails_nobody',
     const plan = await admin.ok('member/import', { csv });
     assert.deepEqual(verdicts(plan), ['2 invite', '4 invite', ...rest, '13 invite']);
     assert.deepEqual(plan.rows[0], { line: 2, email: 'ann@bulk.example.com', role: 'viewer', team: 'Büro', verdict: 'invite', why: '' });
-    [/one e-mail address/, /no such role/, /no such team/, /may give is admin/, /line 4/, /another role/, /member already/, /pending/]
+    [/one email address/, /no such role/, /no such team/, /may give is admin/, /line 4/, /another role/, /member already/, /pending/]
         .forEach((why, i) => assert.match(plan.rows[i + 2].why, why));
     const broken = await admin.send('member/import', { csv: `${csv}\r\n"open;;f@bulk.example.com;`, send: true });
     assert.deepEqual([broken.status, broken.json.error.field], [400, 'csv']);

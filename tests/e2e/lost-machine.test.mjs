@@ -125,7 +125,7 @@ test('F93 a lone mail server is named beforehand, and is missed until another ed
     await clock.pass(10_000);
     assert.deepEqual(await lines('lost_setting'), [], 'a restart is no loss');
     const began = await passUntil('the alert', () => told()[0]);
-    assert.deepEqual([began.trouble, began.name, began.title], ['lost_setting', 'mail_server', 'Warning: No courier has a mail server any more']);
+    assert.deepEqual([began.trouble, began.name, began.title], ['lost_setting', 'mail_server', 'Warning: The couriers no longer have a mail server']);
     assert.equal((await cluster.tryCtl('status', '--check')).status, 4);
     await configure(withMail);
     assert.equal((await passUntil('its end', () => told()[1])).kind, 'trouble_ended');

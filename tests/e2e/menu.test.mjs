@@ -109,7 +109,7 @@ test('F46_the_pages_show_what_sets_the_mail_server', async () => {
     await machine.ctl('channel', 'put', '--label', 'finance', '--kind', 'email', '--to', 'fin@example.com');
     await visit(owner, 'Alerts');
     const lines = await owner.locator('main .snippet code').textContent();
-    assert.equal(await owner.getByRole('alert').textContent(), 'Nothing delivers e-mail: no mail server is set up.');
+    assert.equal(await owner.getByRole('alert').textContent(), 'Email cannot be sent: no mail server is set up.');
     await look(owner, 'mail-server');
     await assert.rejects(machine.ctl(...lines.split(/[\s\\]+/).slice(2)), /there is no terminal/);
     await machine.ctl('channel', 'delete', '--channel', 'finance');

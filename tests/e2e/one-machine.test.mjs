@@ -101,7 +101,7 @@ test('F67_the_printed_lines_keep_odd_names', async (t) => {
     assert.match(await m.shell(`${stands.curl} -sS --fail-with-body`), /hold fast/);
     // The variable that setup advises counts for setup, too: else it would begin a second ledger.
     for (const name of ['', '/ctl.conf']) {
-        assert.match(await m.shell(`${stands.notices.at(-1).replace(/^.*: /, '')}${name}; holdfastctl setup --join none 2>&1 || true`), /a b'.* has another node/);
+        assert.match(await m.shell(`${stands.notices.at(-1).replace(/^.*: /, '')}${name}; holdfastctl setup --join none 2>&1 || true`), /a b'.* contains a different node/);
     }
 });
 
@@ -181,7 +181,7 @@ test('F67_bad_input_is_named_before_anything_is_written', async (t) => {
         [['--anthropic-url', mock], /--anthropic-url needs a key/],
         [['--openai-url', `127.0.0.1:${used}/v1`], /--openai-url: expected a URL with http/],
         [['--openai-url', 'http://127.0.0.1:99999/v1'], /port .* is not valid/],
-        [[], /OPENAI_BASE_URL: .*lacks its path.*\/v1/, { OPENAI_BASE_URL: mock }],
+        [[], /OPENAI_BASE_URL: .*missing its path.*\/v1/, { OPENAI_BASE_URL: mock }],
         [['--local-url', `${mock}/v1/chat/completions`], /expected the base URL/],
         [['--local-url', `${mock}/other`], /gives no models \(status 404\).*--local-model/],
         [['--local-url', `${mock}/v1`, '--local-price', '0,0'], /above 0/],
@@ -198,7 +198,7 @@ test('F67_bad_input_is_named_before_anything_is_written', async (t) => {
         assert.deepEqual([status, existsSync(m.dir)], [2, false], stderr);
     }
     m.dir = join(m.home, 'two.txt/below');
-    assert.match((await m.trySetup(FREE_PORTS)).stderr, /cannot use the folder .*below: Not a directory/);
+    assert.match((await m.trySetup(FREE_PORTS)).stderr, /cannot use the directory .*below: Not a directory/);
 });
 
 test('F67_setup_never_begins_anew_where_a_part_is_lost', async (t) => {
@@ -269,7 +269,7 @@ test('F67_the_questions_on_a_terminal', async (t) => {
     const { shown, status, unasked } = await talk(
         ['key for OpenAI', 'sk-two words\n'], ['has a blank', `${PROVIDER_KEY}\n`],
         ['Use Anthropic', 'maybe\n'], ['yes or no', 'n\n'], ['key for Anthropic', '\n'],
-        ['URL of a local server', `${local}\n`], ['lacks its path', `${local}/v1\n`], ['Local model price', '\n'],
+        ['URL of a local server', `${local}\n`], ['missing its path', `${local}/v1\n`], ['Local model price', '\n'],
         ['organisation [main]', 'acme\n'], ['budget', 'abc\n'], ['expected', '$25\n'],
         ['email address', 'ann\n'], ['expected one', ' Ann@Example.com\n']);
     assert.deepEqual([status, unasked], [0, []], shown);

@@ -98,7 +98,7 @@ test('a personal key stops while its member is a viewer or in another team', asy
     assert.equal(await code(), 'ok');
     await set('--team', 'research');
     assert.equal(await code(), 'key_stopped');
-    assert.match((await call(key)).json.error.message, /page My keys/);
+    assert.match((await call(key)).json.error.message, /My keys page/);
     assert.equal((await call(await newKey(ann))).status, 200);
 });
 

@@ -88,7 +88,7 @@ test('F101_one_command_grows_adds_renews_and_replaces', { skip }, async (t) => {
 
     await t.test('grow names what a machine lacks, and changes nothing', async () => {
         const before = await first.sh(`${FILES} && ${PIDS}`), known = '/srv/anna/.ssh/known_hosts';
-        await assertFails(first, `${GROW} --out here`, /takes no --out/);
+        await assertFails(first, `${GROW} --out here`, /--out cannot be used with --ssh/);
         await assertFails(first, `SSH_AUTH_SOCK= ${GROW}`, /10.0.0.2: cannot log in.*user anna.*Permission denied/s);
         for (const [machine, fault, message] of [
             [first, moved(known), /10.0.0.2: cannot log in.*Host key verification failed/s],

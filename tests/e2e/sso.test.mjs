@@ -208,8 +208,8 @@ test('an address counts only if it is verified and in a domain', async () => {
     refused(await attempt('fay', { ...staff, email_verified: false }), 'NOT_INVITED', /has not verified/);
     refused(await attempt('fay', { ...staff, email_verified: 'false' }), 'NOT_INVITED', /has not verified/);
     refused(await attempt('fay', { ...staff, email: 'fay@notexample.com' }), 'NOT_INVITED', /in no domain/);
-    refused(await attempt('fay', { ...staff, email: 'fay@example.org <fay@example.com>' }), 'NOT_INVITED', /no e-mail address/);
-    refused(await attempt('fay', { ...staff, email: undefined }), 'NOT_INVITED', /no e-mail address/);
+    refused(await attempt('fay', { ...staff, email: 'fay@example.org <fay@example.com>' }), 'NOT_INVITED', /no email address/);
+    refused(await attempt('fay', { ...staff, email: undefined }), 'NOT_INVITED', /no email address/);
     await signIn('fay', { ...staff, email_verified: undefined });
 });
 

@@ -113,7 +113,7 @@ test('F86 a certificate without the edge\'s name is listed, and no tenant hears 
     const command = /printf .*/.exec(advice)[0].replace('NAME', 'acme').replace('sudo ', '').replace(/\S+$/, join(cluster.dir, 'edge-1.conf'));
     await run('sh', ['-c', command]);
     await reload(cluster.edges.get(1));
-    assert.match((await passUntil('the alert', () => told('acme')[0])).text, /lacks the name moved.example/);
+    assert.match((await passUntil('the alert', () => told('acme')[0])).text, /does not include the name moved.example/);
     assert.equal((await cluster.ctl('cluster', 'upgrade')).notice, undefined);
     await assertIdle();
 
@@ -161,7 +161,7 @@ test('F91 a finding alerts once although two machines compare the bill, and eith
         assert.equal(bill, 'differs');
     }
     const began = await passUntil('the alert', () => told('acme')[0]);
-    assert.deepEqual([began.trouble, began.title], ['bill', 'Warning: The bill of openai has spend of another key']);
+    assert.deepEqual([began.trouble, began.title], ['bill', 'Warning: The bill of openai includes spend from another key']);
     await pass(MINUTE_MS / 4);
     await reconcile(2, '--accept', began.name);
     const { bill, attention } = await cluster.ctl('status');

@@ -8,13 +8,13 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} on {{ $labels.instance }} does not answer"
+          summary: "{{ $labels.job }} on {{ $labels.instance }} is not responding"
       - alert: HoldfastNoLeader
         expr: absent(holdfast_ledger_role{role="leader"} == 1)
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "No ledger node leads: every call is refused with 503"
+          summary: "The ledger has no leader: every call is refused with 503"
       - alert: HoldfastDrift
         expr: holdfast_ledger_drift_dollars != 0 or holdfast_ledger_diverged != 0
         labels: {severity: critical}
@@ -26,7 +26,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "The ledger's disks are nearly full, and every new call is refused with 503: make room, or archive and trim the log"
+          summary: "The ledger's disks are nearly full, and every new call is refused with 503: free up space, or archive and trim the log"
       - alert: HoldfastMapFull
         expr: holdfast_ledger_fault{name="map_full"} == 1
         labels: {severity: critical}
@@ -37,13 +37,13 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "The disk of node {{ $labels.instance }} finishes no write: fix it, or stop that node"
+          summary: "The disk of node {{ $labels.instance }} is not completing writes: fix it, or stop that node"
       - alert: HoldfastDiskSlow
         expr: holdfast_ledger_fault{name="slow_disk"} == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The disk of node {{ $labels.instance }} is slow: check it, and what else writes to it"
+          summary: "The disk of node {{ $labels.instance }} is slow: check the disk and anything else that writes to it"
       - alert: HoldfastAuditDrift
         expr: holdfast_ledger_audit_drift > 0
         labels: {severity: critical}
@@ -54,28 +54,28 @@ groups:
         expr: max by (job, instance) (holdfast_ledger_fault{name="gone_back"}) == 1 or on(job, instance) (holdfast_ledger_gone_back_total > 0 and on(job, instance) time() - process_start_time_seconds < 3600)
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.instance }} was put back to an old copy of its data, which can lose charges. Seed a node instead; 'holdfastctl status' says whether it has caught up"
+          summary: "Node {{ $labels.instance }} was reverted to an old copy of its data, which can lose charges. Seed a node instead; 'holdfastctl status' says whether it has caught up"
       - alert: HoldfastOldNodes
         expr: holdfast_ledger_fault{name="old_nodes"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "A machine of the cluster that {{ $labels.instance }} has replaced runs again, so budgets can be spent twice. Turn it off"
+          summary: "A machine from the old cluster, which {{ $labels.instance }} replaced, is running again, so budgets can be spent twice. Turn it off"
       - alert: HoldfastTwoLedgers
         expr: holdfast_ledger_fault{name="two_ledgers"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "The cluster of {{ $labels.instance }} runs beside its successor or its predecessor. Stop one of the two; 'holdfastctl status' says how"
+          summary: "The cluster of {{ $labels.instance }} is running alongside its successor or its predecessor. Stop one of the two; 'holdfastctl status' says how"
       - alert: HoldfastDuplicateNode
         expr: holdfast_ledger_fault{name="duplicate"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "Two machines claim to be node {{ $labels.instance }}: stop the copy. 'holdfastctl status' has their addresses"
+          summary: "Two machines claim to be node {{ $labels.instance }}: stop the copy. 'holdfastctl status' shows their addresses"
       - alert: HoldfastTimeAhead
         expr: max(holdfast_ledger_clock_seconds) - time() > 300
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The ledger's time is ahead. From ten minutes on, every call is refused: correct the clocks, then run 'holdfastctl cluster set-time'"
+          summary: "The ledger's time is ahead. Once it is ten minutes ahead, every call is refused: correct the clocks, then run 'holdfastctl cluster set-time'"
       - alert: HoldfastEdgeRefuses
         expr: sum by (instance) (rate(holdfast_edge_responses_total{status="503"}[5m])) > 0.5 * sum by (instance) (rate(holdfast_edge_responses_total[5m]))
         for: 2m
@@ -121,7 +121,7 @@ groups:
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.peer }} lacks committed entries and has stored none for {{ $value }} s"
+          summary: "Node {{ $labels.peer }} is missing committed entries and has made no progress for {{ $value }} s"
       - alert: HoldfastNodeStuck
         expr: changes(holdfast_ledger_applied_index[2m]) == 0 and on() max(delta(holdfast_ledger_commit_index[2m])) > 0
         for: 1m
@@ -139,25 +139,25 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The disk of ledger node {{ $labels.instance }} fills up"
+          summary: "The disk of ledger node {{ $labels.instance }} is filling up"
       - alert: HoldfastCertificateEnds
         expr: holdfast_ledger_certificate_remaining_seconds < 21 * 86400 or holdfast_edge_certificate_remaining_seconds < 21 * 86400
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in less than three weeks"
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in less than three weeks"
       - alert: HoldfastReloadFailed
         expr: holdfast_ledger_reload_failed == 1 or holdfast_edge_reload_failed == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refused its new files and uses the old ones: see reload_failed in its log"
+          summary: "{{ $labels.instance }} failed to reload its files and is still using the old ones: see reload_failed in its log"
       - alert: HoldfastPaymentsFail
         expr: holdfast_edge_payments_unavailable == 1 or increase(holdfast_edge_stripe_requests_total{end!~"ok|declined"}[5m]) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Payments fail at {{ $labels.instance }}: see payments_unavailable and stripe_failed in its log"
+          summary: "Payments are failing at {{ $labels.instance }}: see payments_unavailable and stripe_failed in its log"
       - alert: HoldfastTopupStuck
         expr: max(holdfast_edge_topups_stuck) > 0
         labels: {severity: critical}
@@ -173,30 +173,30 @@ groups:
         expr: increase(holdfast_edge_payment_tries_total{end="mismatch"}[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Stripe has taken money that is not credited: see payment_not_credited in the log of {{ $labels.instance }}"
+          summary: "Stripe collected a payment that has not been credited: see payment_not_credited in the log of {{ $labels.instance }}"
       - alert: HoldfastBatchesStuck
         expr: holdfast_edge_batch_poller_unavailable == 1 or increase(holdfast_edge_batch_stuck_polls_total[1h]) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not settle batches: see batch_poller_unavailable, batch_stuck and batch_poll_failed in its log"
+          summary: "{{ $labels.instance }} is not settling batches: see batch_poller_unavailable, batch_stuck and batch_poll_failed in its log"
       - alert: HoldfastBatchLost
         expr: increase(holdfast_edge_batch_polls_total{end="lost"}[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Nobody knows whether a batch was created: see batch_lost in the log of {{ $labels.instance }}"
+          summary: "It is unknown whether a batch was created: see batch_lost in the log of {{ $labels.instance }}"
       - alert: HoldfastCheckpointsStopped
         expr: holdfast_ledger_checkpoint_age_seconds > 600 and holdfast_ledger_records_changed > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.instance }} writes no checkpoints: a restart would take long"
+          summary: "Node {{ $labels.instance }} is not writing checkpoints: a restart would be slow"
       - alert: HoldfastSettlementsWait
         expr: holdfast_edge_settlements_waiting > 100
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Edge {{ $labels.instance }} cannot settle: is the ledger there?"
+          summary: "Edge {{ $labels.instance }} cannot settle calls: check that the ledger is reachable"
       - alert: HoldfastOverruns
         expr: increase(holdfast_edge_overruns_total[1h]) > 0
         labels: {severity: warning}
@@ -206,12 +206,12 @@ groups:
         expr: increase(holdfast_edge_output_above_bound_total[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Provider {{ $labels.provider }} ignores the output bound of route {{ $labels.route }}: set its kind or max_output_field"
+          summary: "Provider {{ $labels.provider }} ignores the output limit of route {{ $labels.route }}: set its kind or max_output_field"
       - alert: HoldfastOverrunsCapped
         expr: max(increase(holdfast_ledger_overruns_capped_total[1h])) > 0
         labels: {severity: critical}
         annotations:
-          summary: "An edge reports far more cost than was held: a wrong price, or an edge that lies. The ledger's log names the organisation and the hold"
+          summary: "An edge reports far more cost than was held: a price is wrong, or the edge is reporting false costs. The ledger's log identifies the organisation and the hold"
       - alert: HoldfastProviderFails
         # "failed" includes 401, 403, 429, 5xx and a missing token. The window is longer than "for", so a burst counts.
         # The last part is for edges before 0.14.0, which count a missing token only as an error.
@@ -219,13 +219,13 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "More than a tenth of the calls to {{ $labels.provider }} fail"
+          summary: "More than a tenth of the calls to {{ $labels.provider }} are failing"
       - alert: HoldfastNoEdge
         expr: max(holdfast_ledger_attention{kind="no_edge"}) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No edge serves calls: 'holdfastctl status' lists the edges"
+          summary: "No edge is serving calls: 'holdfastctl status' lists the edges"
       - alert: HoldfastUnconfirmedHolds
         expr: max(holdfast_ledger_attention{kind="unconfirmed_holds"}) > 0
         for: 5m
@@ -237,41 +237,41 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Only one node has a part of the history, or a node cannot fetch it: replace no machine, and see 'holdfastctl status'"
+          summary: "Only one node has part of the log history, or a node cannot fetch it: do not replace any machine, and see 'holdfastctl status'"
       - alert: HoldfastTwoVoters
         expr: max(holdfast_ledger_attention{kind="two_voters"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Only two nodes vote, so calls are refused if either stops: join a third machine"
+          summary: "Only two nodes can vote, so calls are refused if either stops: add a third machine"
       - alert: HoldfastEdgeMissesNode
         expr: max(holdfast_ledger_attention{kind="unreachable_node"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "An edge cannot reach a node, and refuses calls whenever that node leads: 'holdfastctl status' names both"
+          summary: "An edge cannot reach a node, and refuses calls whenever that node is the leader: 'holdfastctl status' identifies both"
       - alert: HoldfastCertificateName
         expr: max(holdfast_ledger_attention{kind="certificate_name"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "An edge's certificate lacks its name, so clients refuse it: 'holdfastctl status' gives the command"
+          summary: "An edge's certificate does not include its name, so clients refuse it: 'holdfastctl status' gives the command"
       - alert: HoldfastBillDiffers
         expr: max(holdfast_ledger_attention{kind="bill"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "A provider's bill differs from the books, or cannot be compared: 'holdfastctl status' names the cause"
+          summary: "A provider's bill differs from the books, or cannot be compared: 'holdfastctl status' shows the cause"
       - alert: HoldfastAlertsWait
         expr: max(holdfast_ledger_alerts_waiting) > 0 or max(delta(holdfast_ledger_alerts_dead[1h])) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Alerts about spending do not arrive. 'holdfastctl outbox list' says why; without an edge that has a [courier] section nobody sends them"
+          summary: "Spending alerts are not being delivered. 'holdfastctl outbox list' says why; delivery requires an edge with a [courier] section"
       - alert: HoldfastNoCourier
         # min: a node that is cut off does not hear of the courier
         expr: min by (job) (holdfast_ledger_channels_unserved) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Nothing delivers alerts about spending to {{ $value }} channels. 'holdfastctl status' says why, and what to do"
+          summary: "Spending alerts cannot be delivered to {{ $value }} channels. 'holdfastctl status' says why, and what to do"
