@@ -150,7 +150,7 @@ void edge_key_advise(const struct edge_config *config, struct http_request *req,
     if (r.is_child)
         return;
     if (has_key)
-        edge_error_add(error, " An agent that holdfast.sh has started keeps its old key: leave the "
+        edge_error_add(error, " If holdfast.sh started your agent, it keeps its old key: leave the "
                               "agent, and run 'sh ~/holdfast.sh claude --continue' or "
                               "'sh ~/holdfast.sh codex resume --last'.");
     edge_error_add(error,

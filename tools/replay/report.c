@@ -221,12 +221,16 @@ static void print_accounts(const struct replay *r)
 static void print_committed(const struct replay_facts *f)
 {
     if (f->committed.index > f->applied.index)
-        lines_print("sums     include the committed entries %" PRIu64 " to %" PRIu64
-                    ", which are newer than the state\n",
+        lines_print(LINES_WORDING("sums     include entries %" PRIu64 " to %" PRIu64
+                                  ", committed after the last checkpoint\n",
+                                  "sums     include the committed entries %" PRIu64 " to %" PRIu64
+                                  ", which are newer than the state\n"),
                     f->applied.index + 1, f->committed.index);
     if (f->confirmed > f->applied.index && f->confirmed > f->start.index)
-        lines_print("         confirmed up to %" PRIu64
-                    " by the chains in later entries or by the given head\n",
+        lines_print(LINES_WORDING("         later entries or --expect-head confirm the log up to "
+                                  "entry %" PRIu64 "\n",
+                                  "         confirmed up to %" PRIu64
+                                  " by the chains in later entries or by the given head\n"),
                     f->confirmed);
 }
 
