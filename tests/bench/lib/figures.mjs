@@ -7,6 +7,7 @@ import { GATEWAYS } from './peers.mjs';
 import { figure, median } from './table.mjs';
 
 const USED = 0.5; // of a core in the sizing; the rest is for peaks
+const DAY_SECONDS = 86_400;
 
 /** Rounds to two significant digits. */
 function about(value) {
@@ -101,18 +102,16 @@ function quiet({ at, atRate }) {
 }
 
 /** What three decisions of the design cost. */
-function costs({ at, atRate, most, ratio }) {
+function costs({ at, ratio }) {
     const share = (id) => about(100 * ratio('keys', id, 'few', 'per_second'));
     return list([
         '**Each commit writes a whole page** of the write-ahead file, and its entries are written again to LMDB. '
-            + `So a node writes ${about(atRate('quiet', 20, 'kb'))} KB for a call at 20 calls a second, and ${about(atRate('writes', 1000, 'kb'))} KB at 1,000.`,
-        '**A connection to a provider carries one call at a time,** also with HTTP/2, because libcurl resent requests with multiplexing. '
-            + `So ${figure(at('burst', 'HTTP/2', 'served'))} calls at once need ${figure(at('burst', 'HTTP/2', 'connections'))} connections. `
+            + 'The [writes per call](../reference/performance.md#disks) are therefore highest at low load.',
+        '**A connection to a provider carries one call at a time,** even with HTTP/2, because libcurl resent requests with multiplexing. '
+            + `${figure(at('burst', 'HTTP/2', 'served'))} concurrent calls need ${figure(at('burst', 'HTTP/2', 'connections'))} connections. `
             + `A call on a new connection takes ${about(at('burst', 'HTTP/2', 'cpu'))} ms of CPU.`,
-        `**Very many keys slow the ledger down.** With ${figure(at('keys', 'many', 'keys'))} keys, it has ${share('zipf')} % of its speed with 1,000 `
-            + `if their use follows Zipf's law, and ${share('many')} % if all are used alike. `
-            + `That is ${about(at('keys', 'zipf', 'per_second'))} and ${about(at('keys', 'many', 'per_second'))} calls a second. `
-            + `A node then needs ${about(most('keys', ['many', 'zipf'], 'own') / 1024)} GiB.`,
+        `**Very many keys slow the ledger down.** With ${figure(at('keys', 'many', 'keys'))} keys instead of 1,000, throughput falls to ${share('zipf')} % `
+            + `if a few keys make most calls (Zipf's law), and to ${share('many')} % if all keys are used equally.`,
     ]);
 }
 
@@ -150,6 +149,16 @@ function wear({ atRate }) {
     ]);
 }
 
+/** The space that a node needs at a steady load. The state keeps a call for a week. */
+function space({ at }) {
+    const size = (bytes) => (bytes < 1e12 ? `${about(bytes / 1e9)} GB` : `${about(bytes / 1e12)} TB`);
+    const row = (rate) => {
+        const [log, state] = ['log', 'state'].map((part) => at('space', HOLDFAST, part) * rate * DAY_SECONDS);
+        return [figure(rate), size(7 * state), size(log), size(365 * log)];
+    };
+    return table(['Calls per second', 'State', 'Log per day', 'Log per year'], [1, 10, 1000].map(row));
+}
+
 const overhead = ({ result, at }) => measuredOnly(['Including file system overhead, the disk wrote '
     + `${about(result('writes').settings.disk_share ?? NaN)} times as much.`,
 `On the test machine's virtual disk, an uncontended hold takes ${about(at('first-byte', HOLDFAST, 'commit'))} ms.`]).join(' ');
@@ -180,5 +189,5 @@ function edges({ result, at }) {
 /** The blocks of the page, by their names. A block with the name of a scenario reads no other one. */
 export function buyersFigures(results) {
     const reader = readerOf(results);
-    return Object.fromEntries([headlines, comparison, turns, quiet, costs, sizing, disk, wear, overhead, ceiling, far, edges].map((block) => [block.name, block(reader)]));
+    return Object.fromEntries([headlines, comparison, turns, quiet, costs, sizing, disk, wear, space, overhead, ceiling, far, edges].map((block) => [block.name, block(reader)]));
 }

@@ -87,7 +87,7 @@ function editBlock(file, name, edit) {
 /** Writes the table of one result, and the block of its name if there is one. All other figures stay. */
 export function writeScenario(docs, result) {
     const { name, title, machine, when } = result;
-    const table = `${published(result)}\n\nMeasured on its own: ${heading(result)}; ${when.slice(0, 10)}.`;
+    const table = `${published(result)}\n\nMeasured separately: ${heading(result)}; ${when.slice(0, 10)}.`;
     editBlock(join(docs, 'develop/benchmarks.md'), 'tables', (text) => {
         const tables = text.split(/\n\n(?=### )/).filter(Boolean);
         const at = tables.findIndex((one) => one.startsWith(`### ${title}\n`));
@@ -96,6 +96,6 @@ export function writeScenario(docs, result) {
     const block = buyersFigures([result])[name];
     if (block !== undefined) {
         editBlock(join(docs, 'reference/performance.md'), name,
-            () => `${block}\n\nThese figures are from a run of their own, on ${machine.cores} cores (${machine.cpu}).`);
+            () => `${block}\n\nThese figures were measured separately, on ${machine.cores} cores (${machine.cpu}).`);
     }
 }

@@ -26,7 +26,7 @@ export const isInstalled = (name) => (name === 'nginx' ? Boolean(nginxCommand) :
 function relay({ port, provider, tls }) {
     return {
         name: 'bare libcurl relay',
-        note: "The relay is the floor for an edge: it has the edge's HTTP server and libcurl, and only passes bytes on",
+        note: "The relay shows the least work that an edge could do: it only forwards bytes, with the edge's HTTP server and libcurl",
         command: program('bench-relay'),
         args: [String(port), tls.cert, tls.key, `${provider.url}/v1/chat/completions`, tls.ca],
     };
@@ -82,7 +82,7 @@ async function portkey({ port, provider, tls }) {
     const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     return {
         name: `Portkey ${version}`,
-        note: `Portkey holds no money here. It runs on Node.js ${(await run(node, ['-p', 'process.versions.node'])).stdout.trim()}. `
+        note: `Portkey enforces no budget here. It runs on Node.js ${(await run(node, ['-p', 'process.versions.node'])).stdout.trim()}. `
             + 'It cannot serve TLS, so its clients use plain HTTP',
         scheme: 'http',
         command: node,
@@ -108,7 +108,7 @@ function litellm({ dir, port, provider, tls, model }) {
     writeFileSync(join(dir, 'log.json'), JSON.stringify({ version: 1, loggers: { 'uvicorn.access': { level: 'ERROR', propagate: false } } }));
     return {
         name: `LiteLLM ${version}`,
-        note: 'LiteLLM has no database here, so it holds no money and keeps no budgets',
+        note: 'LiteLLM has no database here, so it enforces no budget',
         command: installed('litellm/bin/litellm'),
         args: ['--config', join(dir, 'config.yaml'), '--host', '127.0.0.1', '--port', String(port), '--telemetry', 'False',
             '--num_workers', '1', '--keepalive_timeout', '600', '--log_config', join(dir, 'log.json'),

@@ -65,7 +65,7 @@ export default {
         }
         result.about = `${agents} sessions, each of about 200 KB: a system prompt, 12 tool definitions, and about 70 tool calls with their `
             + 'results. The text has source code, escapes, and characters that are not ASCII. Each turn adds a call, and a result that was '
-            + 'never sent before. The answer is a stream of 20 events without pauses.';
+            + 'never sent before. The response is a stream of 20 events without pauses.';
         result.columns = [
             { key: 'per_second', head: 'turns/s' },
             { key: 'per_cpu_second', head: 'turns for each CPU second' },
@@ -74,8 +74,8 @@ export default {
         ];
         result.rows = await alternating(ctx, targets.map((target) => ({ ...target, measure: () => calls(ctx, target, target.args ?? chat) })));
         result.notes.push('Redacted: a guardrail redacts personal data and secrets, and flags prompt injection. Every tenth result has '
-            + 'three email addresses and a key', "Translated: the agent sends Anthropic's messages, and the provider gets a chat",
-        'Translated to a response: the provider gets the same messages in that API',
+            + 'three email addresses and a key', "Translated: the agent sends Anthropic's messages, and the provider receives Chat Completions",
+        'Translated to a response: the provider receives the same messages in the Responses API',
         ...targets.flatMap((target) => target.note ?? []));
         noteShares(result, HOLDFAST, [RELAY, ...GATEWAYS]);
         noteShares(result, `${HOLDFAST}, redacted`, [RELAY, 'nginx']);

@@ -54,7 +54,7 @@ async function countParts(ctx, data) {
             + `instructions for the ${part}`);
         result.notes.push(`With ${OLD_NAME}, it counts ${figure(before)} million`);
     }
-    result.notes.push('These counts need valgrind. Under it, the hashes use neither AVX-512 nor the SHA instructions');
+    result.notes.push('Under callgrind, the hashes use neither AVX-512 nor the SHA instructions');
 }
 
 export default {

@@ -27,7 +27,7 @@ export default {
             pair.push(await caseOf(id, `${name}, ${figure(orgs)} orgs`, await Ledger.start(ctx, { bin }), orgs));
         }
         const [{ ledger }] = pair;
-        result.about = `${figure(clients)} clients. Each reserves, settles, and begins again.`;
+        result.about = `${figure(clients)} clients. Each reserves and settles in a loop.`;
         result.columns = [...CYCLES, ...THREADS];
         result.rows = await alternating(ctx, pair);
         result.rows.push(...await alternating({ ...ctx, runs: Math.min(ctx.runs, FEW_RUNS) }, [await caseOf('hot', 'Holdfast, one org', ledger, 1)]));

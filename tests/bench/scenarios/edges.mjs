@@ -122,7 +122,7 @@ function noteIdleAndCold(result, coldRuns) {
     const stalls = coldRuns.map((run) => (run.failed === 0 ? run.health : NaN));
     Object.assign(result.settings, { idle_edge_ms: median(each), cold_stall_ms: median(stalls), cold_runs: coldRuns });
     result.notes.push(`each further idle edge costs the leader ${spread(each, ' ms')} of CPU a second`,
-        `a cold edge gets ${figure(cold.calls)} calls at once, and opens ${figure(median(coldRuns.map((run) => run.connections)))} `
+        `a cold edge receives ${figure(cold.calls)} calls at once, and opens ${figure(median(coldRuns.map((run) => run.connections)))} `
         + `TLS connections for them. Its longest stall, as the wait for /healthz, takes ${spread(stalls, ' ms')}`);
 }
 
@@ -155,7 +155,7 @@ export default {
 
         const cold = await coldEdge(ctx, plan.cold);
         const [{ runs }] = await alternating(ctx, [{ name: 'cold', measure: () => cold.measure({ http2: false }) }]);
-        result.about = `${figure(plan.rate)} small calls a second in all. Each edge has one worker. Bytes and flushes are those of one node.`;
+        result.about = `${figure(plan.rate)} small calls a second in total. Each edge has one worker. Bytes and flushes are counted on one node.`;
         result.columns = [
             { key: 'per_second', head: 'calls/s', single: true },
             { key: 'hold_p50', head: 'hold p50, ms', digits: 1 },

@@ -36,7 +36,7 @@ export default {
                     failed: answer.failed + events.failed, others: Math.max(answer.others, events.others) };
             },
         });
-        result.about = 'One call at a time, in ms. All connections pass through a relay, which adds some time of its own.';
+        result.about = 'One call at a time, in ms. All connections pass through a relay, which adds a small delay.';
         result.columns = [
             { key: 'first', head: "stream's first byte", digits: 1, single: true },
             { key: 'stream', head: "stream's end", digits: 1, single: true },

@@ -47,8 +47,8 @@ export default {
         const [few, many] = quick ? [[10, 1], [10, 10]] : [[1000, 1], [Math.ceil(ctx.keys / KEYS_OF_AN_ORG), KEYS_OF_AN_ORG]];
         const cases = await Promise.all([caseOf(ctx, 'few', ...few), caseOf(ctx, 'many', ...many)]);
         cases.push({ id: 'zipf', name: `${cases[1].name}, Zipf`, measure: cases[1].measureZipf });
-        result.about = `Each cycle uses a random key. The many keys are ${KEYS_OF_AN_ORG} in each org. `
-            + "By Zipf's law, the n-th busiest key has 1/n of the calls of the busiest. In the other rows, all keys are equally likely.";
+        result.about = `Each cycle uses a random key. The large rows have ${KEYS_OF_AN_ORG} keys per organisation. `
+            + "By Zipf's law, the n-th busiest key makes 1/n as many calls as the busiest. In the other rows, all keys are equally likely.";
         result.columns = [...CYCLES, ...THREADS, { key: 'made', head: 'made in, s', single: true }, { key: 'own', head: 'own MiB', most: true },
             { key: 'resident', head: 'resident MiB', most: true }];
         result.rows = await alternating(ctx, cases);

@@ -70,7 +70,7 @@ export default {
             },
         })));
         result.about = `The increase of the edge's peak memory: for ${count} bodies of ${mib} MiB that wait for the provider, `
-            + `and for an answer of ${figure(answerBytes / 1e6)} MB that is not streamed.`;
+            + `and for a non-streaming response of ${figure(answerBytes / 1e6)} MB.`;
         result.columns = [
             { key: 'bodies_mib', head: 'bodies, MiB' },
             { key: 'bodies_times', head: 'times their bytes', digits: 2, single: true },

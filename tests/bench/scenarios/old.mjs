@@ -81,7 +81,7 @@ export default {
         ]);
         result.settings.limited = limited;
         result.settings.times_memory = TIMES_MEMORY;
-        result.about = `1,000 orgs. The old ledger's records expire as fast as they come. ${limited
+        result.about = `1,000 orgs. The old ledger's records expire as fast as new ones are added. ${limited
             ? `Each of its nodes may use ${figure(ctx.memoryMib)} MiB, page cache included.` : 'Its memory has NO limit: no memory cgroup was made.'}`;
         result.columns = [...CYCLES, { key: 'state', head: 'state, MiB', single: true }, { key: 'grown', head: 'growth in a run', single: true }];
         await old.checkSettled();

@@ -101,8 +101,8 @@ export default {
         ctx.shareMachine();
         result.rows = await Promise.all(cases.map(async ({ id, name, measures }) =>
             ({ id, name, runs: await Promise.all(measures.map((measure) => measure(seconds).catch(ctx.fail))) })));
-        result.about = '"Setup" is all that `holdfastctl setup` starts. The other rows are one node. All ledgers are new, and calls are counted '
-            + 'up to their last checkpoint. All runs take place at the same time, each in an installation of its own.';
+        result.about = '"Setup" rows count every program that `holdfastctl setup` starts, and the other rows count one node. All ledgers '
+            + 'are new, and writes include the last checkpoint. The runs take place concurrently, in separate installations.';
         result.columns = [
             { key: 'seconds', head: 'counted, s', single: true },
             { key: 'kb', head: 'KB a call', digits: 1 },
@@ -110,8 +110,8 @@ export default {
             { key: 'gb_a_day', head: 'GB a day', digits: 3 },
             { key: 'flushes', head: 'flushes/s', digits: 2, single: true },
         ];
-        result.notes.push('An idle installation of this release also renews a lease every 15 minutes, and records the head of its log '
-            + 'every hour. A shorter count misses them; they add up to about 8 MB a day');
+        result.notes.push('An idle installation also renews a lease every 15 minutes, and records the head of its log every hour. '
+            + 'This measurement is too short to include those writes');
         noteRuns(result);
     },
     judge(result) {

@@ -72,7 +72,7 @@ export default {
             result.rows.push(row);
             await nodesAgree(cluster, { deadlineMs: 120_000 });
         }
-        result.about = 'From the start of the process until it has executed all that was committed before its death.';
+        result.about = 'The time from starting the process until it has executed every entry that was committed before the crash.';
         result.columns = [{ key: 'ready', head: 'ms' }, { key: 'entries', head: 'entries executed again' },
             { key: 'per_second', head: 'cycles/s', single: true }];
         await ledger.checkSettled();

@@ -16,7 +16,7 @@ export default {
         const { targets } = await setStage(ctx, { relay: true });
         const args = ['--clients', connections, ...WHOLE];
         await warmUp(ctx, targets, args);
-        result.about = `${connections} connections. Each sends a short chat, waits for the answer of 16 words, and sends again.`;
+        result.about = `${connections} connections. Each sends a short chat, waits for the 16-word response, and repeats.`;
         result.columns = [
             { key: 'per_second', head: 'calls/s' },
             { key: 'per_cpu_second', head: 'calls for each CPU second' },

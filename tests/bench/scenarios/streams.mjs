@@ -34,7 +34,7 @@ export default {
             };
             cases.push({ ...target, measure });
         }
-        result.about = `${figure(ctx.streams)} open streams. Each gets an event every ${INTERVAL_MS} ms.`;
+        result.about = `${figure(ctx.streams)} open streams. Each receives an event every ${INTERVAL_MS} ms.`;
         result.columns = [
             { key: 'streams', head: 'streams', single: true },
             { key: 'per_second', head: 'events/s', single: true },
