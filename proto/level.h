@@ -88,7 +88,8 @@ enum {
     PROTO_LEVEL_ROUTING = 19,       /* a budget for a model binds its routing suffixes */
     PROTO_LEVEL_WRITE_AHEAD = 19,   /* a node commits entries to a write-ahead file */
     PROTO_LEVEL_KEY_MAIL = 19,      /* a personal key's owner gets the mails about its budget */
-    PROTO_LEVEL_LATEST = 19,
+    PROTO_LEVEL_ALL_WANTED = 20,    /* money is ample only if all open holds together are small */
+    PROTO_LEVEL_LATEST = 20,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 
