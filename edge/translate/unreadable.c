@@ -27,6 +27,34 @@ static bool names_any(const char *words, const char *const *names)
     return *names != NULL;
 }
 
+static const char *const unsupported[] = {
+    "not support",      "n't support",       "unsupported", "only supported",   "that support",
+    "not enabled",      "unknown variant",   "part type",   "not a multimodal", "invalid value: ",
+    "only allowed for", "data required for", NULL};
+static const char *const faulty[] = {"invalid image", "invalid file",      "not valid", "corrupt",
+                                     "not process",   "unable to process", "too large", "too many",
+                                     "exceed",        "at most ",          "no pages",  NULL};
+
+/* "Unsupported" alone may mean one attachment. So the error must be about the model or a type of
+ * content part, and about no property of an attachment. */
+static bool lacks_capability(const char *words)
+{
+    static const char *const of_model_or_part[] = {
+        "model",      "vision",    "modal",           "image input",
+        "file input", "pdf input", "document input",  "content type",
+        "part type",  ".type",     "unknown variant", "only allowed for",
+        NULL};
+    static const char *const of_attachment[] = {
+        "file type", "image type",   "extension",    "mime",        "media type", "media_type",
+        "image/",    "application/", "image format", "file format", "formats",    "pixel",
+        "dimension", "animated",     "encrypted",    NULL};
+    if (strcasestr(words, "at most 0 ") != NULL)
+        return true;
+    if (edge_text_mentions(words, faulty) || edge_text_mentions(words, of_attachment))
+        return false;
+    return edge_text_mentions(words, unsupported) && edge_text_mentions(words, of_model_or_part);
+}
+
 struct edge_attachment_refusal edge_attachments_refused(const char *words)
 {
     /* These errors do not say which part they refuse. */
@@ -41,24 +69,11 @@ struct edge_attachment_refusal edge_attachments_refused(const char *words)
                                          "vision", "multimodal", "multi-modal", NULL};
     static const char *const files[] = {"file",      "files",        "input_file", "document",
                                         "documents", "document_url", "pdf",        NULL};
-    static const char *const unsupported[] = {
-        "not support",       "n't support", "unsupported",     "only supported",
-        "that support",      "not enabled", "unknown variant", "part type",
-        "not a multimodal",  "at most 0 ",  "invalid value: ", "only allowed for",
-        "data required for", NULL};
-    static const char *const faulty[] = {"invalid image", "invalid file", "not valid",
-                                         "corrupt",       "not process",  "unable to process",
-                                         "too large",     "too many",     "exceed",
-                                         "at most ",      "no pages",     NULL};
-    static const char *const of_format[] = {"file type",    "mime",    "media type", "media_type",
-                                            "image format", "formats", NULL};
     if (edge_text_mentions(words, of_any_part))
         return (struct edge_attachment_refusal){IMAGES | FILES, true};
-    struct edge_attachment_refusal r = {.is_unsupported = edge_text_mentions(words, unsupported)};
-    if (!r.is_unsupported && !edge_text_mentions(words, faulty))
+    struct edge_attachment_refusal r = {.is_unsupported = lacks_capability(words)};
+    if (!edge_text_mentions(words, unsupported) && !edge_text_mentions(words, faulty))
         return r;
-    if (edge_text_mentions(words, of_format)) /* The model reads other formats. */
-        r.is_unsupported = false;
     if (names_any(words, images))
         r.sorts |= IMAGES;
     if (names_any(words, files))
