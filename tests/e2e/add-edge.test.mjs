@@ -5,7 +5,7 @@ import { X509Certificate } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
-import { callAt, cutPower, grow } from './lib/grown.mjs';
+import { RESTART, callAt, cutPower, grow } from './lib/grown.mjs';
 import { linesUnder } from './lib/manual.mjs';
 import { assertShows, follow, type } from './lib/pages.mjs';
 import { freePorts, preloading, program, trust } from './lib/place.mjs';
@@ -132,6 +132,20 @@ test('F67_add_edge_and_its_folder', async (t) => {
     await t.test('grow tells that the added edges need its cluster.conf', async () => {
         assert.match(await type([first], 'sudo holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3'), /cluster.conf to each edge that you added/);
     });
+});
+
+test('F107 certs revoke by name takes the new key after each CA replacement', async (t) => {
+    const [first] = await setUp(t), certs = first.file('certs');
+    const inCerts = async (...args) => (await run(program('holdfastctl'), ['certs', ...args, '--out', certs, '--config', first.dir, '--json'], { env: first.env })).json;
+    await first.run();
+    for (const n of [4, 5]) {
+        // This also puts the current keys of earlier edges into the ledger's list.
+        assert.equal((await addEdge(first, '--host', `127.0.0.${n}`)).status, 0);
+        await inCerts('init', '--force');
+        await type([first], RESTART);
+    }
+    const { certificates } = await first.ctl('certs', 'show', certs);
+    assert.deepEqual((await inCerts('revoke', 'edge-10')).revoked_keys, [certificates.find(({ file }) => file === 'edge-10.pem').key_id]);
 });
 
 test('F107 add-edge and certs revoke know the edges of the whole cluster', async (t) => {

@@ -10,11 +10,13 @@
 #include "tools/certs/revoke.h"
 #include "tools/certs/show.h"
 #include "tools/ctl/grow/known_edges.h"
+#include "tools/ctl/grow/superseded.h"
 #include "tools/ctl/host/owner.h"
 #include "tools/ctl/setup/machine_certs.h"
 #include "tools/ctl/setup/renewal.h"
 #include "tools/ctl/setup/setup.h"
 
+#include <stdlib.h>
 #include <time.h>
 
 /* Reads what init and issue have in common. hosts: the memory of options->hosts. */
@@ -49,9 +51,14 @@ static int init(void *ctx, const struct args *a)
     struct certs_error error;
     const char *hosts[CERTS_HOSTS_MAX];
     const struct certs_options o = read_options(a, hosts);
+    char *old_keys = superseded_collect(o.dir);
     int rc = certs_layout_init(&o, (int)args_number(a, "nodes"), (int)args_number(a, "edges"),
                                &files, &error);
-    return report(ctx, o.dir, rc, &files, &error);
+    int status = report(ctx, o.dir, rc, &files, &error);
+    if (status == CTL_OK && o.force)
+        status = superseded_add(ctx, o.dir, old_keys);
+    free(old_keys);
+    return status;
 }
 
 static bool is_node_name(const char *name)
@@ -174,7 +181,7 @@ static void add_candidate(struct ctl *c, yyjson_mut_val *list, const char *key_i
 
 /* Lists the keys that the name of an added edge can mean. `local` is the key in this machine's file,
  * or NULL. Revoked keys count, so that repeating a command ends no other edge. But a local key that
- * has replaced a revoked one is the only candidate. */
+ * has replaced a revoked or superseded one is the only candidate. */
 static yyjson_mut_val *list_candidates(struct ctl *c, const struct known_edges *known,
                                        const char *dir, unsigned number, const char *local)
 {
@@ -185,7 +192,7 @@ static yyjson_mut_val *list_candidates(struct ctl *c, const struct known_edges *
             continue;
         if (local != NULL && strcmp(edge->key_id, local) == 0)
             local_host = edge->host;
-        else if (local == NULL || !is_revoked(known, dir, edge->key_id))
+        else if (local == NULL || !(is_revoked(known, dir, edge->key_id) || superseded_has(dir, edge->key_id)))
             add_candidate(c, list, edge->key_id, edge->host);
     }
     if (local != NULL)
