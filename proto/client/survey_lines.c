@@ -58,7 +58,7 @@ static const char *node_advice(const struct survey_node *node, const struct surv
     if (two_ledgers)
         return "Keep one ledger, usually the old one: charges that exist only in the other are "
                "lost. On every machine of the other, run 'sudo systemctl disable --now "
-               "holdfast-ledger.service holdfast-edge.service', or stop 'holdfastctl run'. Then "
+               "holdfast-edge.service holdfast-ledger.service', or stop 'holdfastctl run'. Then "
                "see 'Two ledgers' in docs/operate/recovery.md.";
     if (strcmp(health->word, "unreachable") != 0)
         return "Look up this state in docs/operate/recovery.md.";

@@ -147,7 +147,7 @@ test('F47_one_company_reads_of_credit_only_after_a_deposit', async () => {
 
 test('F67_a_join_tells_what_the_cluster_survives_and_is_no_warning', async (t) => {
     await type([first], 'sudo holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3');
-    await type([first], 'sudo systemctl restart holdfast-ledger.service holdfast-edge.service');
+    await type([first], 'sudo systemctl restart holdfast-edge.service holdfast-ledger.service');
     assert.match(await setUpAndRun(t, '--join machine-2'), /2 of 3 nodes: join the next machine/);
     const [line] = await first.started.at(-1).waitLine(/.*the members of the cluster change.*"result":0.*/);
     assert.equal(JSON.parse(line).level, 'info');

@@ -69,7 +69,7 @@ static const struct args_elsewhere elsewhere[] = {
     {"stop", "use 'systemctl stop holdfast-edge holdfast-ledger', or end 'holdfastctl run'"},
     {"restart", "use 'systemctl restart holdfast-edge', or start 'holdfastctl run' again"},
     {"reload", "use 'systemctl reload holdfast-edge', or send SIGHUP to 'holdfastctl run'"},
-    {"restore", "see 'holdfast-ledger restore --help'"},
+    {"restore", "use 'holdfastctl setup --restore DIR'"},
     {"open", "see 'holdfastctl expose --help', and 'holdfastctl web' for the dashboard"},
     {"smtp", "see 'holdfastctl mail --help'"},
     {"edge", "see 'holdfastctl add-edge --help'"},

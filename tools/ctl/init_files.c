@@ -53,11 +53,14 @@ void init_text_cluster(FILE *f, const struct init_plan *p)
         init_text_member(f, p, i);
 }
 
-static void put_metrics(FILE *f)
+/* A node and an edge often share a machine. */
+enum { EDGE_METRICS_PORT = 9464, NODE_METRICS_PORT = 9465 };
+
+static void put_metrics(FILE *f, int port)
 {
     fprintf(f,
             "; figures for Prometheus, without a password: on loopback or a network of your own\n"
-            ";metrics = 127.0.0.1:9464\n");
+            ";metrics = 127.0.0.1:%d\n", port);
 }
 
 void init_text_node_at(FILE *f, unsigned i, const char *data)
@@ -69,7 +72,7 @@ void init_text_node_at(FILE *f, unsigned i, const char *data)
             "cluster = cluster.conf\n"
             "data = %s\n",
             i, i, data);
-    put_metrics(f);
+    put_metrics(f, NODE_METRICS_PORT);
     fprintf(f,
             "\n"
             "[tls]\n"
@@ -161,7 +164,7 @@ void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const c
         fprintf(f, "; opens the providers that all edges share\nproviders_key = providers.key\n");
     if (p->spool_dir)
         fprintf(f, "; where the uploads of batches wait\nspool_dir = %s\n", p->spool_dir);
-    put_metrics(f);
+    put_metrics(f, EDGE_METRICS_PORT);
     fprintf(f, "\n");
     if (p->plain_http)
         fprintf(f,

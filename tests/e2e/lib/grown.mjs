@@ -8,7 +8,7 @@ import { chat, post } from './tenant.mjs';
 import { until } from './wait.mjs';
 
 export const GUIDE = 'operate/three-machines.md';
-export const RESTART = 'sudo systemctl restart holdfast-ledger.service holdfast-edge.service';
+export const RESTART = 'sudo systemctl restart holdfast-edge.service holdfast-ledger.service';
 
 export const textOf = (machine, name) => readFileSync(machine.file(name), 'utf8');
 

@@ -31,12 +31,12 @@ export async function type(machines, line, at = machines[0]) {
     if (remote) {
         return type(machines, remote[2], machines[remote[1] - 1]);
     }
-    if (line === 'sudo systemctl restart holdfast-ledger.service holdfast-edge.service') {
+    if (line === 'sudo systemctl restart holdfast-edge.service holdfast-ledger.service') {
         await at.started.at(-1).end();
         await start(at);
         return '';
     }
-    if (/^sudo systemctl disable --now (holdfast-ledger.service )?holdfast-edge.service$/.test(line)) {
+    if (/^sudo systemctl disable --now holdfast-edge.service( holdfast-ledger.service)?$/.test(line)) {
         await at.started.at(-1).end();
         return '';
     }

@@ -233,7 +233,7 @@ void handover_step(struct ctl *c, yyjson_mut_val *next, const char *text)
 void handover_step_restart(struct ctl *c, yyjson_mut_val *next, const struct place *p)
 {
     if (units_active(p))
-        handover_step(c, next, "Here: sudo systemctl restart holdfast-ledger holdfast-edge");
+        handover_step(c, next, "Here: sudo systemctl restart holdfast-edge holdfast-ledger");
     else
         handover_step(c, next, "Here: stop 'holdfastctl run', and start it again");
 }
