@@ -6,7 +6,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { gather } from '../released/names/gather.mjs';
-import { Names, lost } from '../released/names/list.mjs';
+import { lost } from '../released/names/list.mjs';
+import { readNames } from '../released/names/stored.mjs';
 import { RELEASES } from '../released/releases.mjs';
 import { root } from './lib/place.mjs';
 
@@ -20,8 +21,7 @@ function readExceptions() {
 }
 
 test('no_name_of_a_release_is_gone_or_has_another_type', async (t) => {
-    const releases = RELEASES.map(({ commit }) =>
-        ({ release: commit, names: Names.parse(readFileSync(join(root, 'tests/released', commit, 'names.txt'), 'utf8')) }));
+    const releases = readNames(RELEASES);
     const today = await gather(t, { source: root, candidates: (place) => releases.flatMap(({ names }) => names.of(place)) });
     const losses = releases.flatMap(({ release, names }) => lost(names, today.names)
         .map(({ name, what }) => ({ name: `${release} ${name}`, what })));

@@ -2,13 +2,13 @@
 // Writes RELEASE/names.txt with that release's programs. See README.md.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { root, temporary } from '../e2e/lib/place.mjs';
 import { oldPrograms } from '../e2e/lib/released.mjs';
 import { gather } from './names/gather.mjs';
-import { Names } from './names/list.mjs';
+import { readNames, writeNames } from './names/stored.mjs';
 import { RELEASES } from './releases.mjs';
 
 /** Commands without --json, and `plan all`, which aborts in dafd1f6. */
@@ -24,33 +24,31 @@ function quotedWords(source) {
  * The configuration keys to try in a place. Each try starts a program. So a section that the manual has a
  * heading for gets only the words below that heading, and the keys of the earlier releases.
  */
-function candidatesOf(source) {
+function candidatesOf(source, earlier) {
     const words = quotedWords(source);
     const parts = globSync(join(source, 'docs/{,reference/}configuration.md')).flatMap((path) => readFileSync(path, 'utf8').split(/^#{2,3} /m));
-    const earlier = globSync(join(import.meta.dirname, '*/names.txt')).map((path) => Names.parse(readFileSync(path, 'utf8')));
     return (place) => {
         const [, file, section] = place.replace(/ target$/, ' route').split(' ');
         const text = parts.filter((part) => new RegExp(`^\`\\[${section}[ \\]]`).test(part)).join('');
         return !text || file === 'ctl.conf' ? words
-            : [...text.match(/(?<=`)[a-z][a-z0-9_]*(?=`)/g), ...earlier.flatMap((names) => names.of(place))];
+            : [...text.match(/(?<=`)[a-z][a-z0-9_]*(?=`)/g), ...earlier.flatMap(({ names }) => names.of(place))];
     };
 }
 
 const [release] = process.argv.slice(2);
-if (!RELEASES.some(({ commit }) => commit === release)) {
-    console.error('usage: node tests/released/names.mjs RELEASE\n\nRELEASE is a commit in tests/released/releases.txt.');
+const row = RELEASES.findIndex(({ commit }) => commit === release);
+if (row < 1) {
+    console.error('usage: node tests/released/names.mjs RELEASE\n\nRELEASE is a commit in tests/released/releases.txt, but not the first.');
     process.exit(2);
 }
 
 test(`the names of ${release}`, async (t) => {
-    const source = temporary(t);
+    const source = temporary(t), earlier = readNames(RELEASES.slice(0, row));
     execFileSync('tar', ['-x', '-C', source], { input: execFileSync('git', ['-C', root, 'archive', release], { maxBuffer: Infinity }) });
-    const { names, failures } = await gather(t, { source, bin: oldPrograms(release), candidates: candidatesOf(source) });
+    const { names, failures } = await gather(t, { source, bin: oldPrograms(release), candidates: candidatesOf(source, earlier) });
     assert.deepEqual(failures, []);
     const commands = names.of('commands').filter((one) => names.places.has(`flags ${one}`) && one !== 'holdfastctl' && !SILENT.test(one));
     const run = (one) => [...names.places.keys()].some((place) => place.split(',')[0] === `json ${one}`);
     assert.deepEqual(commands.filter((one) => !run(one)), [], 'add these commands to names/tour.mjs');
-    const path = join(import.meta.dirname, release, 'names.txt');
-    mkdirSync(join(path, '..'), { recursive: true });
-    writeFileSync(path, `# The names of the release ${release}. Never change this file: see ../README.md.\n\n${names}`);
+    writeNames(release, names, earlier.at(-1).names);
 });

@@ -2,6 +2,11 @@
 // A list of names, its text form, and what one list has lost of another. Each name belongs to a place,
 // such as "json holdfastctl key list", and may have types.
 
+/** In a list of changes, this type marks a name that the earlier list had. */
+const GONE = '(gone)';
+
+const typesText = (types) => [...types].sort().join('|');
+
 export class Names {
     places = new Map(); // place -> name -> Set of types
 
@@ -50,9 +55,49 @@ export class Names {
         text.split(/\r?\n/, 1)[0].split(',').filter(Boolean).forEach((name, i) => this.add(place, name, `column ${i + 1}`));
     }
 
+    /** Returns the names that are new, have other types or are gone since the list `earlier`. */
+    changesSince(earlier) {
+        const changes = new Names();
+        for (const [place, name, types] of this) {
+            if (!earlier.#hasTyped(place, name, types)) {
+                changes.add(place, name, ...types);
+            }
+        }
+        for (const [place, name] of earlier) {
+            if (!this.has(place, name)) {
+                changes.add(place, name, GONE);
+            }
+        }
+        return changes;
+    }
+
+    /** Returns the list that results from these changes. This undoes `changesSince`. */
+    withChanges(changes) {
+        const names = new Names();
+        const kept = [...this].filter(([place, name]) => !changes.has(place, name));
+        const changed = [...changes].filter(([, , types]) => !types.has(GONE));
+        for (const [place, name, types] of [...kept, ...changed]) {
+            names.add(place, name, ...types);
+        }
+        return names;
+    }
+
+    #hasTyped(place, name, types) {
+        return this.has(place, name) && typesText(this.places.get(place).get(name)) === typesText(types);
+    }
+
+    /** Yields the place, the name and the types of each name. */
+    * [Symbol.iterator]() {
+        for (const [place, names] of this.places) {
+            for (const [name, types] of names) {
+                yield [place, name, types];
+            }
+        }
+    }
+
     toString() {
         return [...this.places.keys()].sort().map((place) => `[${place}]\n${this.of(place).sort().map((name) => {
-            const types = [...this.places.get(place).get(name)].sort().join('|');
+            const types = typesText(this.places.get(place).get(name));
             return types ? `${name}: ${types}\n` : `${name}\n`;
         }).join('')}`).join('\n');
     }
@@ -74,12 +119,11 @@ export class Names {
 
 /** Each name of `old` that `today` lacks or gives another type: {name: "[PLACE] NAME", what}. */
 export function lost(old, today) {
-    const text = (types) => [...types].sort().join('|');
     return [...old.places].flatMap(([place, names]) => [...names].flatMap(([name, types]) => {
         const found = today.places.get(place)?.get(name);
-        if (found && text(found) === text(types)) {
+        if (found && typesText(found) === typesText(types)) {
             return [];
         }
-        return [{ name: `[${place}] ${name}`, what: found ? `was ${text(types)}, is ${text(found)}` : 'is gone' }];
+        return [{ name: `[${place}] ${name}`, what: found ? `was ${typesText(types)}, is ${typesText(found)}` : 'is gone' }];
     }));
 }
