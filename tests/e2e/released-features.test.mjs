@@ -5,8 +5,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { Direct } from '../released/direct.mjs';
-import { release as releaseOf, reserve, units } from '../released/holds.mjs';
+import { CENT, release as releaseOf, reserve, units } from '../released/holds.mjs';
 import { releasesWithLevel } from '../released/releases.mjs';
+import { firstAddedEdge, suffixed } from '../released/routing.mjs';
 import { Admin } from './lib/admin.mjs';
 import { signedIn, stranger } from './lib/people.mjs';
 import { run } from './lib/process.mjs';
@@ -201,3 +202,27 @@ for (const { commit: release } of releasesWithLevel(18).slice(0, 1)) {
         await proveAll(cluster, stored);
     });
 }
+
+test('the routing suffixes, larger holds and added edges of 10d0dfa8 go on at the highest level', async (t) => {
+    const { cluster, stored, clock } = await openFixture(t, '10d0dfa8'), { keys, holds, orgs } = stored;
+    const heldNanos = async () => (await cluster.ctl('org', 'show', '--org', orgs.wonka)).held_nanos;
+    await start(cluster);
+    await cluster.ctl('cluster', 'upgrade');
+    assert.equal(await heldNanos(), (40 + 46) * CENT);
+
+    const { version: priceVersion } = await cluster.ctl('price', 'list');
+    const direct = await Direct.make('10d0dfa8', cluster, clock);
+    await direct.connect();
+    // As an edge does, the test learns the version of the rules from a refusal.
+    const rules = (await direct.send([reserve({ keys, priceVersion }, 'routed', { rules_version: 999 })]))[0].body[2];
+    const results = await direct.send([
+        reserve({ keys, priceVersion }, 'routed', { ...suffixed('exacto', 6 * CENT), rules_version: rules }),
+        firstAddedEdge({ cred: cluster.operatorToken() }, 12),
+        releaseOf(holds['as wanted']),
+        releaseOf(holds['less than wanted']),
+    ]);
+    await direct.close();
+    assert.deepEqual(results.map(({ code }) => code), ['BUDGET_EXCEEDED', 'VERSION_CONFLICT', 'OK', 'OK']);
+    assert.equal(await heldNanos(), 0);
+    await proveAll(cluster, stored);
+});

@@ -18,6 +18,7 @@ import { history } from './history.mjs';
 import { LATER_READS } from './later.mjs';
 import { LEAD_READS } from './leads.mjs';
 import { RELEASES } from './releases.mjs';
+import { ROUTING_READS } from './routing.mjs';
 import { SERVICE_READS } from './service.mjs';
 
 const NODES = [1, 2, 3];
@@ -188,7 +189,8 @@ async function answers(w) {
         ...'team key customer user agent session env model provider'.split(' ').map((by) => `usage ${span} --by ${by}`)]) {
         await ask('acme', words);
     }
-    const readsFromLevel = [[7, SERVICE_READS], [9, LATER_READS], [12, AGENT_READS], [15, BUDGET_READS], [17, LEAD_READS], [18, CEILING_READS]];
+    const readsFromLevel = [[7, SERVICE_READS], [9, LATER_READS], [12, AGENT_READS], [15, BUDGET_READS], [17, LEAD_READS], [18, CEILING_READS],
+        [19, ROUTING_READS]];
     for (const [org, words] of readsFromLevel.filter(([level]) => w.level >= level).flatMap(([, reads]) => reads)) {
         await ask(org, words.replaceAll('YEAR', YEAR));
     }

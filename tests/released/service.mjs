@@ -20,6 +20,7 @@ import { ceilingService } from './ceiling.mjs';
 import { CENT, HOUR_US, about, hold, release, settle, units } from './holds.mjs';
 import { laterService } from './later.mjs';
 import { leadService } from './leads.mjs';
+import { routingService } from './routing.mjs';
 
 const PASSWORD = 'a password for tests only';
 
@@ -223,6 +224,9 @@ export async function paidService(w) {
     }
     if (w.level >= 18) {
         await ceilingService(w, receivers.relay);
+    }
+    if (w.level >= 19) {
+        await routingService(w, receivers.relay);
     }
     await cluster.endEdge(1);
     if (w.has('child_create')) {

@@ -56,6 +56,15 @@ export async function gatherLaterApis(names, cluster, key) {
     return (await call('POST /v1/chat/completions', { body: chat('small', { user: 'ann' }), variant: 'of a customer' })).headers;
 }
 
+/** The mock has no Interactions API, so only the edge's own refusals are gathered. */
+export async function gatherInteractions(names, cluster, key) {
+    const call = caller(names, 'edge', cluster.edgeUrl(1), key);
+    await call('POST /v1beta/interactions', { body: { model: 'small', input: 'hi' }, as: 'none', variant: 'unknown key', fails: true });
+    for (const route of ['GET /v1beta/interactions/{id}', 'DELETE /v1beta/interactions/{id}']) {
+        await call(route, { id: 'v1_1', variant: 'unknown id', fails: true });
+    }
+}
+
 /** Two batches of the org, which has had none. */
 export async function gatherBatches(names, cluster, key, org) {
     const call = caller(names, 'edge', cluster.edgeUrl(1), key);

@@ -19,7 +19,7 @@ import { edgesReady, priced } from '../../e2e/lib/tenant.mjs';
 import { until } from '../../e2e/lib/wait.mjs';
 import { nameProvidersKey } from '../agents.mjs';
 import { gatherChildren, gatherOrgFile, gatherProviders } from './agents.mjs';
-import { gatherBatches, gatherLaterApis, gatherLitellm } from './apis.mjs';
+import { gatherBatches, gatherInteractions, gatherLaterApis, gatherLitellm } from './apis.mjs';
 import { gatherCeiling, gatherRestoredMachine } from './ceiling.mjs';
 import { gatherDailyJob, gatherLaterBudgets, gatherLaterPages } from './daily.mjs';
 import { addAnswer, ask, gatherMetrics } from './http.mjs';
@@ -37,6 +37,7 @@ export class ServiceTour {
         this.hasDailyJob = this.names.has('commands', 'holdfastctl daily');
         this.hasLeads = this.names.has('flags holdfastctl member set', '--lead');
         this.hasCeiling = this.names.has('flags holdfastctl org set', '--ceiling');
+        this.hasInteractions = this.names.has('described routes of the edge', 'POST /v1beta/interactions');
     }
 
     write(name, text) {
@@ -211,6 +212,9 @@ export class ServiceTour {
         if (this.hasCeiling) {
             await each(orgs, gatherCeiling);
         }
+        if (this.hasInteractions) {
+            await gatherInteractions(this.names, cluster, orgs[0].key);
+        }
         for (const { send, name } of orgs) {
             await cluster.ctl('org', 'create', '--name', `${name}-gone`);
             await send(`org delete --org ${name}-gone --confirm ${name}-gone`);
@@ -263,5 +267,8 @@ export class ServiceTour {
         await each(['grow --dir machine --hosts 127.0.0.1,127.0.0.2,127.0.0.3',
             'add-edge --dir machine --host 127.0.0.4', 'certs renew --dir machine', 'expose --dir machine --host localhost --listen 127.0.0.1'], this.ctl);
         await this.ctl('certs renew --dir machine --name edge-10', ' --name');
+        if (this.hasInteractions) { // The same release began to find added edges by their names.
+            await this.ctl('certs revoke edge-10 --out machine/certs --config machine', ' of an added edge');
+        }
     }
 }
