@@ -360,6 +360,11 @@ static int64_t unconfirmed_of(const struct core_budget_match *match)
     return WITH_POOL(match, unconfirmed);
 }
 
+int64_t core_budget_open(const struct core_budget_match *match)
+{
+    return core_budget_held(match) - unconfirmed_of(match);
+}
+
 /* A new hold leaves free half of what the growing ones hold, so that running calls can finish. */
 static int64_t spared(bool running, const struct core_budget_match *match)
 {

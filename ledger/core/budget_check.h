@@ -81,6 +81,8 @@ static inline uint8_t core_amount_bits(int64_t amount)
 /* What counts against the limit. */
 int64_t core_budget_spent(const struct core_budget_match *match);
 int64_t core_budget_held(const struct core_budget_match *match);
+/* The part of what is held that is not unconfirmed. */
+int64_t core_budget_open(const struct core_budget_match *match);
 /* What a new call can still have. It may be negative. */
 int64_t core_budget_headroom(const struct core_budget_match *match);
 /* The budgets that apply to a new hold, but for those of its model. */

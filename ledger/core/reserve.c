@@ -18,6 +18,7 @@
 #include "ledger/core/customer.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/idempotency.h"
+#include "ledger/core/larger_hold.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/refusal_mail.h"
@@ -27,12 +28,6 @@
 
 #include <errno.h>
 #include <sys/param.h>
-
-/* These are rules of PROTO_LEVEL_WANTED, so they must never change. */
-enum {
-    WANTED_PART = 20,  /* A hold exceeds its need only within this part of the remaining money. */
-    WANTED_STEPS = 16, /* It does so in steps, so that it does not show the exact remainder. */
-};
 
 /* What is found out on the way to the decision. */
 struct admission {
@@ -491,46 +486,18 @@ static bool has_strict_token_limit(const struct admission *a)
     return false;
 }
 
-/* Returns whether `amount` would exceed a soft limit that throttles or downgrades later calls, and
- * that the hold which the call needs does not exceed. */
-static bool crosses_soft_limit(const struct admission *a, int64_t amount)
-{
-    for (uint32_t i = 0; i < a->budgets.n; i++) {
-        const struct core_budget_match *match = &a->budgets.e[i];
-        const bool restricts = match->budget->mode == PROTO_MODE_throttle || downgrades(match);
-        if (restricts && core_budget_above_soft(match, amount) &&
-            !core_budget_above_soft(match, a->amount[a->chosen]))
-            return true;
-    }
-    return false;
-}
-
-/* Returns whether the balance and every budget have room for WANTED_PART such holds. Changes x->r. */
-static bool is_small_part(struct core_machine *m, struct core_command *x, struct admission *a,
-                          int64_t amount)
-{
-    const int64_t kept = core_path_inside(&a->path) ? 0 : x->org->aside.free;
-    return amount <= (core_spendable(x->org) - kept) / WANTED_PART &&
-           !crosses_soft_limit(a, amount * WANTED_PART) &&
-           core_ceilings_check(m, x, &a->path, &a->budgets, amount * WANTED_PART) == PROTO_OK;
-}
-
 /* Returns the hold of an admitted call, with the fee. A strict limit has counted only the tokens that
  * the candidate's `amount` buys, so such a call gets no more. */
-static int64_t amount_to_hold(struct core_machine *m, struct core_command *x, struct admission *a)
+static int64_t amount_to_hold(const struct core_machine *m, const struct core_command *x,
+                              const struct admission *a)
 {
     const struct proto_reserve *c = &x->c->body.reserve;
     const struct proto_candidate *v = &c->candidates.e[a->chosen];
     if (v->wanted <= v->amount || (c->flags & PROTO_RESERVE_FREE) || has_strict_token_limit(a))
         return a->amount[a->chosen];
-    const int64_t step = (v->wanted - v->amount) / WANTED_STEPS;
-    for (int64_t i = 0; i < WANTED_STEPS; i++) {
-        int64_t amount;
-        if (core_with_fee(x->org->fee_ppm, v->wanted - i * step, &amount) &&
-            is_small_part(m, x, a, amount))
-            return amount;
-    }
-    return a->amount[a->chosen];
+    const struct core_admitted call = {
+        .org = x->org, .path = &a->path, .budgets = &a->budgets, .needed = a->amount[a->chosen]};
+    return core_larger_hold(m, &call, v);
 }
 
 /* ---- the effect ---- */

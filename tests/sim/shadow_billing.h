@@ -265,6 +265,7 @@ struct shadow_heads {
     X(child_corrected)                                                                             \
     X(inside_call_ends_in_debt)                                                                    \
     X(wanted_in_part)                                                                              \
+    X(wanted_beside_open_holds)                                                                    \
     X(call_rerouted)                                                                               \
     X(month_with_debt)                                                                             \
     X(month_with_transfers)                                                                        \

@@ -296,6 +296,44 @@ static int64_t most_of(struct shadow *s, unsigned org, const struct choice *ch, 
     return most > amount ? most : amount;
 }
 
+/* Returns what `amount` and the open holds would still take if there were 20 of each. */
+static int64_t twenty_of_each(int64_t amount, int64_t held, int64_t unconfirmed)
+{
+    const __int128 open = (__int128)held - unconfirmed;
+    return shadow_capped(20 * (open + amount) - open);
+}
+
+/* From level 20 on, a hold exceeds its need only if all open holds would fit 20 times, too. */
+static bool fits_with_open_holds(struct shadow *s, unsigned org, const struct choice *ch,
+                                 int64_t needed, int64_t amount)
+{
+    struct proto_result unused;
+    bool inside = false;
+    for (const struct shadow_child *k = ch->child; k; k = k->parent) {
+        const struct shadow_sums sum = shadow_child_sums(k);
+        const int64_t all = twenty_of_each(amount, sum.held, sum.unconfirmed);
+        if (shadow_child_check(s, k, all, inside, false, &unused) != PROTO_OK)
+            return false;
+        inside = k->set_aside;
+    }
+    for (const struct shadow_line *l = ch->line; l < ch->line + ch->n; l++) {
+        const struct shadow_counter none = {0};
+        const struct shadow_counter *own = l->counter ? l->counter : &none;
+        const struct shadow_counter *pool = l->pool ? l->pool : &none;
+        const int64_t all = twenty_of_each(amount, shadow_capped((__int128)own->held + pool->held),
+                                           own->unconfirmed + pool->unconfirmed);
+        if (shadow_crosses_soft(l, 1, needed, all) ||
+            shadow_check(s, l, 1, org, all, false, &unused) != PROTO_OK)
+            return false;
+    }
+    const struct shadow_org *o = &s->org[org];
+    const __int128 open = o->account[CORE_HELD] - shadow_unconfirmed(s, org);
+    __int128 unspent = shadow_means(o) + open;
+    if (!shadow_is_inside(ch->child))
+        unspent -= shadow_free_in_org(s, org);
+    return 20 * (open + amount) <= unspent;
+}
+
 /* Returns the hold without its fee: the highest of 16 steps up to `wanted` that would fit 20 times. */
 static int64_t cost_to_hold(struct shadow *s, unsigned org, const struct proto_reserve *c,
                             struct choice *ch)
@@ -316,6 +354,10 @@ static int64_t cost_to_hold(struct shadow *s, unsigned org, const struct proto_r
             shadow_check_tree(s, org, ch->child, ch->line, ch->n, (int64_t)all, false, &unused) !=
                 PROTO_OK)
             break;
+        if (shadow_level(s) >= 20 && !fits_with_open_holds(s, org, ch, needed, (int64_t)(all / 20))) {
+            shadow_seen.wanted_beside_open_holds++;
+            break;
+        }
         cost = next;
     }
     shadow_seen.wanted_in_part += cost > v->amount && cost < v->wanted;

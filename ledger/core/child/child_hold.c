@@ -26,6 +26,19 @@ static int64_t headroom_in(const struct core_path *path, uint32_t i)
     return core_child_headroom(path->e[i]) - kept_in(path, i);
 }
 
+/* A new hold leaves free half of what the growing ones hold, so that running calls can finish. */
+static int64_t spared_in(const struct core_path *path, uint32_t i)
+{
+    if (is_inside(path, i))
+        return 0;
+    return path->e[i]->growing / 2;
+}
+
+bool core_path_refuses(const struct core_path *path, uint32_t i, int64_t amount)
+{
+    return amount > headroom_in(path, i) - spared_in(path, i);
+}
+
 static enum proto_code refuse(struct core_command *x, const struct core_child *c, int64_t kept,
                               int64_t amount)
 {
@@ -59,8 +72,8 @@ enum proto_code core_path_check(const struct core_machine *m, struct core_comman
         if (code != PROTO_OK) /* A child's budget never resets. */
             named->reset_room = MIN(named->reset_room, MAX(headroom, 1));
         int64_t spared = 0;
-        if (is_new && !is_inside(path, i))
-            spared = path->e[i]->growing / 2;
+        if (is_new)
+            spared = spared_in(path, i);
         if (amount <= headroom - spared)
             continue;
         if (code != PROTO_OK &&

@@ -16,6 +16,9 @@ enum proto_code core_path_check(const struct core_machine *m, struct core_comman
                                 const struct core_path *path, int64_t amount, bool is_new,
                                 enum proto_code code);
 
+/* Returns whether the i-th child of the path refuses a new hold of this amount. */
+bool core_path_refuses(const struct core_path *path, uint32_t i, int64_t amount);
+
 /* Checks an amount against the budgets, what is set aside in them, and the path. */
 static inline enum proto_code core_ceilings_check(struct core_machine *m, struct core_command *x,
                                                   const struct core_path *path,
