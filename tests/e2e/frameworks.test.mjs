@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// An ordinary program is served while it has money, and pays about its bill. Real frameworks run
+// with their default settings through two edges. A cell is one framework, model and program, streamed or
+// not, and lib/frameworks/check.mjs judges them all. HOLDFAST_FRAMEWORKS=all runs every cell.
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { check } from './lib/frameworks/check.mjs';
+import { FRAMEWORKS } from './lib/frameworks/frameworks.mjs';
+import { Installation } from './lib/frameworks/installation.mjs';
+import { Mock } from './lib/frameworks/mock.mjs';
+import { PROGRAMS } from './lib/frameworks/programs.mjs';
+import { PROVIDERS } from './lib/frameworks/providers.mjs';
+import { failuresOf, tableOf } from './lib/frameworks/table.mjs';
+import { together } from './lib/together.mjs';
+
+const CELLS_AT_ONCE = 24;
+
+/** The cells of the usual run, and what each of them guards. */
+const USUAL_CELLS = [
+    'vercel gpt-6.3-astra tool-loop streamed', // References to stored items do not multiply the hold.
+    'agents gpt-6.3-astra chained-chat streamed', // A stored stream counts its usage, and not its output limit.
+    'agents gpt-6.3-astra search-chat streamed', // A hosted tool that did not run adds no size.
+    'vercel gpt-6.3-astra pdf-chat plain', // A PDF is counted although the request has references.
+    'vercel claude-fable-5-2 pdf-chat plain', // A default limit that exceeds the budget is lowered.
+    'vercel claude-opus-5-6 parallel plain', // Calls wait for each other for more than 30 seconds.
+    'langchain gpt-6.3-astra pdf-chat streamed', // Chat Completions.
+    'langchain gemini-3.1-pro-preview tool-loop plain', // The Gemini API.
+];
+
+const flag = process.env.HOLDFAST_FRAMEWORKS ?? '';
+assert.ok(['', 'all'].includes(flag), `HOLDFAST_FRAMEWORKS must be "all" or empty, but is "${flag}"`);
+
+/** Tokens a second. The usual run is quicker, but stays below the 150 that a new edge assumes in its estimates. */
+const pace = flag === 'all' ? 60 : 140;
+
+function* allCells() {
+    for (const program of PROGRAMS) {
+        for (const framework of FRAMEWORKS) {
+            for (const provider of PROVIDERS.filter(({ name }) => name in framework.clients)) {
+                for (const model of provider.models) {
+                    const name = `${framework.name} ${model} ${program.name}`;
+                    yield { name: `${name} streamed`, framework, provider, model, program, streams: true };
+                    yield { name: `${name} plain`, framework, provider, model, program, streams: false };
+                }
+            }
+        }
+    }
+}
+
+function chosenCells() {
+    const cells = [...allCells()].filter((cell) => !cell.program.fits || cell.program.fits(cell));
+    if (flag === 'all') {
+        return cells;
+    }
+    return USUAL_CELLS.map((name) => cells.find((cell) => cell.name === name) ?? assert.fail(`there is no cell "${name}"`));
+}
+
+// The cells of a provider share its mock and installations, which start with the first of those cells.
+const sites = new Map();
+const endings = [];
+const results = new Map();
+
+async function startSite(provider) {
+    const file = { after: (end) => endings.push(end) };
+    const mock = await Mock.start(file, provider);
+    const [standard, strict] = await Promise.all(['standard', 'strict'].map((ceiling) => Installation.start(file, provider, mock.url, ceiling)));
+    return { mock, standard, strict };
+}
+
+after(async () => {
+    console.log(tableOf(results));
+    for (const end of endings) {
+        await end();
+    }
+});
+
+const { test, run } = together('frameworks', CELLS_AT_ONCE);
+for (const cell of chosenCells()) {
+    test(cell.name, async (t) => {
+        results.set(cell.name, []);
+        if (!sites.has(cell.provider)) {
+            sites.set(cell.provider, startSite(cell.provider));
+        }
+        const outcomes = await check(t, cell, await sites.get(cell.provider), pace);
+        results.set(cell.name, outcomes);
+        const failures = failuresOf(outcomes);
+        assert.ok(failures.length === 0, failures.join('\n'));
+    });
+}
+run();
