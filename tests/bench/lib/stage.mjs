@@ -75,6 +75,7 @@ export async function setStage(ctx, { asIf, peers = PEERS, providers: count = 1,
     const startRelease = async ({ id, name, bin }) => {
         const old = await Web.make(ctx, { providerUrl: NO_PROVIDER, bin });
         if (id === OLD) {
+            old.shareTurns();
             configure(old);
         }
         return holdfastTarget(id, name, await old.start(providers), provider);
