@@ -219,6 +219,7 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
         {"workers", &c->workers, 0, 0, EDGE_WORKERS_MAX},
         {"settle_wait_ms", &c->settle_wait_ms, 5000, 1, 600000},
         {"hold_wait_ms", &c->hold_wait_ms, 0, 0, 600000},
+        {"hold_wait_max_ms", &c->hold_wait_max_ms, 0, 0, 600000},
         {"drain_delay_ms", &c->drain_delay_ms, 0, 0, 600000},
         {"drain_timeout_ms", &c->drain_timeout_ms, 30000, 0, 3600000},
         {"default_max_output", &c->default_max_output, 16384, 1, 10000000},

@@ -109,6 +109,8 @@ static bool read_chat(struct edge_call *call, struct edge_error *error)
         return false;
     if (older > call->max_output)
         call->max_output = older;
+    else if (call->max_output > 0)
+        call->bound_alias = "max_completion_tokens";
     edge_openai_read_lifts(call);
     read_output(call);
     yyjson_val *audio = yyjson_obj_get(call->root, "audio");

@@ -174,6 +174,7 @@ struct edge_call {
     bool bounds_output; /* the API has an output that can be bounded */
     int64_t choices;    /* answers asked for */
     int64_t max_output; /* tokens of each answer; 0: the client set no bound */
+    const char *bound_alias; /* The field of that bound, if it is not the dialect's bound_field. */
     int64_t
         lifted_output;    /* the same by a member that overrides it at some providers; -1: no end */
     const char *lifted_by; /* That field's name, as static text. */

@@ -67,6 +67,8 @@ static bool read_settings(struct edge_call *call, yyjson_val *config, struct edg
     for (const char *const *name = other_models; *name != NULL; name++)
         if (edge_json_given(edge_gemini_get(config, *name)))
             call->parts.unbounded = *name;
+    if (yyjson_obj_get(config, "max_output_tokens") != NULL)
+        call->bound_alias = "max_output_tokens";
     return edge_gemini_read_speech(call, config, "speechConfig", error) &&
            edge_gemini_object(config, "generationConfig", names, error) &&
            edge_gemini_number(config, "maxOutputTokens", EDGE_OUTPUT_MAX, &call->max_output,

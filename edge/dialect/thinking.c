@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/thinking.h"
 
+#include "edge/dialect/gemini.h"
+
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -13,9 +15,24 @@ static const struct {
     const char *field, *name;
 } budgets[] = {{"thinking", "budget_tokens"}, {"reasoning", "max_tokens"}};
 
+/* Gemini's own API has these settings in generationConfig, and its chats in extra_body.google. */
+static int64_t gemini_budget(const struct edge_call *call)
+{
+    yyjson_val *config = edge_gemini_get(call->root, "generationConfig");
+    if (config == NULL)
+        config = yyjson_obj_get(yyjson_obj_get(call->root, "extra_body"), "google");
+    if (config == NULL)
+        return 0;
+    yyjson_val *settings = edge_gemini_get(config, "thinkingConfig");
+    int64_t budget;
+    if (!edge_json_count(edge_gemini_get(settings, "thinkingBudget"), &budget))
+        return 0;
+    return budget;
+}
+
 int64_t edge_thinking_budget(const struct edge_call *call)
 {
-    int64_t most = 0;
+    int64_t most = gemini_budget(call);
     for (size_t i = 0; i < sizeof budgets / sizeof *budgets; i++) {
         yyjson_val *settings = yyjson_obj_get(call->root, budgets[i].field);
         int64_t budget;

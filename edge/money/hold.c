@@ -97,7 +97,7 @@ static int64_t longest_answer(const struct edge_price *price)
 static int64_t within_constraints(const struct edge_try *t, const struct edge_sizing *s,
                                   int64_t tokens)
 {
-    const bool may_lower = t->call->max_output == 0 || edge_try_is_unstoppable(t) || s->has_hold;
+    const bool may_lower = edge_try_must_buy_bound(t) || s->has_hold;
     if (may_lower && t->constraints->output > 0)
         return MIN(tokens, t->constraints->output);
     return tokens;

@@ -40,23 +40,29 @@ static bool sets_bound(const struct edge_call *call)
     return call->bounds_output && call->lifted_output == 0 && !call->amends.no_bound;
 }
 
-/* Returns whether the output bound must be one that the money buys even after a cache miss: the edge
- * has chosen it, or nothing else can stop the stream. */
-static bool must_buy_bound(const struct edge_try *t)
-{
-    return sets_bound(t->call) && (t->call->max_output == 0 || edge_try_is_unstoppable(t));
-}
-
 static bool may_lower(const struct edge_try *t)
 {
     return !t->bound->for_count && t->constraints->in_a_row < EDGE_LOWERINGS_MAX;
 }
 
+/* Returns the least that a non-streaming call keeps of its own bound, or 0 for any other call. */
+static int64_t own_floor(const struct edge_try *t)
+{
+    if (t->call->stream || t->call->max_output == 0)
+        return 0;
+    const int64_t with_thinking = edge_sum(t->bound->thinking_budget, EDGE_LOWERED_TEXT_LEAST);
+    return MAX(with_thinking, EDGE_LOWERED_OWN_LEAST);
+}
+
 /* Returns the lowest output bound that the call may get, or 0 if its bound must stay. */
 static int64_t least_bound(const struct edge_try *t)
 {
-    if (!may_lower(t) || !must_buy_bound(t))
+    if (!may_lower(t) || !sets_bound(t->call) || !edge_try_must_buy_bound(t))
         return 0;
+    if (own_floor(t) >= t->bound->max_output)
+        return 0;
+    if (own_floor(t) > 0)
+        return own_floor(t);
     const bool is_later_turn = t->call->stream && t->bound->billed.known > 0;
     return is_later_turn ? EDGE_LOWERED_TURN_LEAST : EDGE_LOWERED_LEAST;
 }
@@ -144,7 +150,7 @@ static int64_t tokens_for_limit(const struct edge_try *t, const struct edge_deni
 {
     const struct proto_limited *l = &d->error->limit;
     if (d->result->code != PROTO_REQUEST_EXCEEDS_LIMIT || !l->strict || l->needed == UINT32_MAX ||
-        !edge_bound_is_own(t->bound, t->call))
+        !edge_bound_is_own(t->bound, t->call) || own_floor(t) > 0)
         return 0;
     const int64_t choices = t->call->choices;
     const int64_t over = ((int64_t)l->needed - l->limit + choices - 1) / choices;
@@ -158,6 +164,46 @@ static bool counts_if_refused(const struct edge_try *t)
 {
     return !t->constraints->counts && !t->bound->for_count && t->route->provider->counts_text &&
            edge_hold_may_count(t);
+}
+
+/* ---- the long wait ---- */
+
+static bool may_begin_long_wait(const struct edge_try *t)
+{
+    const struct edge_constraints *k = t->constraints;
+    return k->waited_in_vain && !k->waits_long && !t->call->stream &&
+           t->config->hold_wait_max_ms > t->config->hold_wait_ms;
+}
+
+/* The remedy's `tokens` are 0 if the call waits for its whole bound. */
+static struct edge_remedy long_wait(const struct edge_try *t)
+{
+    const struct edge_cover *c = &t->bound->cover;
+    const int64_t least = own_floor(t);
+    const bool pays_for_output = c->most > 0 && c->most_nanos > c->input_nanos;
+    if (least == 0 || least >= t->call->max_output || !sets_bound(t->call) || !pays_for_output)
+        return (struct edge_remedy){.kind = EDGE_REMEDY_long_wait};
+    return (struct edge_remedy){EDGE_REMEDY_long_wait, least, c->most_nanos};
+}
+
+/* Takes back what lack of money has done to the output bound. */
+static void restore_bound(struct edge_constraints *k)
+{
+    if (k->wanted_nanos == 0)
+        return;
+    k->output = k->wanted_nanos = 0;
+    k->in_a_row = 0;
+    k->lowered = false;
+}
+
+static void begin_long_wait(struct edge_constraints *k, struct edge_remedy remedy)
+{
+    k->waits_long = true;
+    restore_bound(k);
+    if (remedy.tokens == 0)
+        return;
+    k->output = remedy.tokens;
+    k->wanted_nanos = remedy.wanted_nanos;
 }
 
 /* ---- when each remedy applies ---- */
@@ -192,6 +238,11 @@ static bool if_default_bound(const struct facts *f)
 static bool if_wait(const struct facts *f)
 {
     return !holds_less(f) && lacks_money(f->d) && proto_only_holds_refuse(f->d->result);
+}
+
+static bool if_long_wait(const struct facts *f)
+{
+    return if_wait(f) && may_begin_long_wait(f->t);
 }
 
 static bool if_last_reserve(const struct facts *f)
@@ -285,6 +336,8 @@ struct edge_remedy edge_remedy(const struct edge_try *t, const struct edge_denia
         return f.bound;
     case EDGE_REMEDY_smaller_piece:
         return (struct edge_remedy){.kind = kind, .tokens = f.piece};
+    case EDGE_REMEDY_long_wait:
+        return long_wait(t);
     case EDGE_REMEDY_default_bound:
         return (struct edge_remedy){.kind = kind, .tokens = t->bound->default_output};
     case EDGE_REMEDY_other_provider: /* The caller compares the targets by that bound. */
@@ -309,7 +362,8 @@ static int64_t cover_bought(const struct edge_bound *b, const struct edge_grant 
  * output (grow.h). */
 static int64_t expected_saving(const struct edge_try *t)
 {
-    if (must_buy_bound(t) || t->upstream->schema != EDGE_SCHEMA_MESSAGES)
+    const bool assumes_miss = sets_bound(t->call) && edge_try_must_buy_bound(t);
+    if (assumes_miss || t->upstream->schema != EDGE_SCHEMA_MESSAGES)
         return 0;
     return t->bound->prefix_saving_nanos;
 }
@@ -385,7 +439,7 @@ struct edge_remedy edge_remedy_granted(const struct edge_try *t, const struct ed
     if (!sets_bound(t->call))
         return none;
     const int64_t tokens = edge_afford_bound(b, t->call, cover);
-    if (!must_buy_bound(t))
+    if (!edge_try_must_buy_bound(t))
         return lower_own_bound(t, grant, cover, tokens);
     /* Output beyond the bound, such as xAI's reasoning, may never come. So it takes at most half of
      * the money from the bound. If it needs more, the stream's estimate guards the ceiling. */
@@ -404,6 +458,9 @@ void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy)
         k->output = remedy.tokens;
         k->wanted_nanos = 0;
         k->strict |= remedy.kind == EDGE_REMEDY_fit_limit;
+        break;
+    case EDGE_REMEDY_long_wait:
+        begin_long_wait(k, remedy);
         break;
     case EDGE_REMEDY_last_reserve:
         k->last = true;
@@ -456,14 +513,15 @@ struct edge_repeats edge_remedy_announce(const struct edge_try *t, bool may_wait
         return (struct edge_repeats){0};
     if (counts_if_refused(t))
         return (struct edge_repeats){.waits = true, .least_amount = 1};
-    return (struct edge_repeats){.waits = may_wait || t->constraints->lowered ||
-                                          counts_holds_as_spent(t) || edge_hold_has_raised_bound(t),
+    const bool may_ask_less =
+        t->constraints->lowered || counts_holds_as_spent(t) || edge_hold_has_raised_bound(t);
+    return (struct edge_repeats){.waits = may_wait || may_begin_long_wait(t) || may_ask_less,
                                  .least_amount = least_amount(t)};
 }
 
 /* Such a stream holds its whole bound only until its first chunk, unless its hosts never cancel. So
  * the others wait for that, even if hold_wait_ms is 0. */
-uint64_t edge_remedy_patience_ms(const struct edge_try *t)
+static uint64_t first_wait_ms(const struct edge_try *t)
 {
     const uint64_t configured_ms = (uint64_t)t->config->hold_wait_ms;
     if (!t->call->stream || !t->route->provider->may_bill_all || t->level < PROTO_LEVEL_SHRINK)
@@ -472,6 +530,19 @@ uint64_t edge_remedy_patience_ms(const struct edge_try *t)
     if (p->host_named && !p->host_cancelled)
         return configured_ms;
     return MAX(configured_ms, EDGE_HOST_WAIT_MS);
+}
+
+static uint64_t rest_of(uint64_t limit_ms, uint64_t used_ms)
+{
+    return limit_ms - MIN(used_ms, limit_ms);
+}
+
+uint64_t edge_remedy_patience_ms(const struct edge_try *t, struct edge_waited waited)
+{
+    if (!t->constraints->waits_long)
+        return rest_of(first_wait_ms(t), waited.total_ms);
+    const uint64_t rest_ms = rest_of((uint64_t)t->config->hold_wait_max_ms, waited.total_ms);
+    return MIN(rest_ms, rest_of(EDGE_STALL_MS, waited.stalled_ms));
 }
 
 void edge_remedy_renew(struct edge_constraints *k)
@@ -490,9 +561,6 @@ void edge_remedy_leave_target(struct edge_constraints *k)
 {
     if (k->output == 0) /* The strict limit may bind only the last model or provider. */
         k->strict = false;
-    if (k->wanted_nanos == 0)
-        return;
-    k->output = k->wanted_nanos = 0;
-    k->in_a_row = 0;
-    k->lowered = false;
+    k->waits_long = false;
+    restore_bound(k);
 }

@@ -34,6 +34,7 @@ struct edge_constraints {
     unsigned in_a_row;   /* It has done so this often since the call's last wait. */
     bool waited;         /* The call has waited for open holds. */
     bool waited_in_vain; /* It may wait no longer, so those holds count as spent. */
+    bool waits_long;     /* That has not helped, and it has begun its long wait (remedy.h). */
     bool strict;         /* A strict limit on tokens counts the call. */
     bool unraised;       /* The hold has turned out not to grow, so no bound is raised. */
     bool counts;         /* The ledger has refused the uncounted call for money. */
@@ -101,6 +102,13 @@ static inline bool edge_try_may_go_on(const struct edge_try *t)
 static inline bool edge_try_is_unstoppable(const struct edge_try *t)
 {
     return t->call->stream && (edge_try_goes_on(t) || edge_try_may_go_on(t));
+}
+
+/* Returns whether the output bound must be one that the money buys even after a cache miss: the edge
+ * has chosen it, or nothing else can stop the call. */
+static inline bool edge_try_must_buy_bound(const struct edge_try *t)
+{
+    return t->call->max_output == 0 || !t->call->stream || edge_try_is_unstoppable(t);
 }
 
 /* Returns whether the call's hold can grow, if the call has a price and an upper bound. */

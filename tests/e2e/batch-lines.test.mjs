@@ -115,6 +115,16 @@ for (const [code, client, body, message] of [
     });
 }
 
+test('F112_a_line_keeps_its_own_limit_where_a_call_gets_a_lower_one', async () => {
+    const key = await tenant.key('short');
+    await tenant.budget('key', key.key, '0.3');
+    const client = cluster.openai(1, key.api_key, { maxRetries: 0 });
+    const body = chat('plain', { max_tokens: 50_000 });
+    await assert.rejects(upload(client, body), { status: 402, code: 'request_exceeds_budget' });
+    await call(client, body);
+    assert.ok(received.max_tokens > 29_000 && received.max_tokens < 30_000, `${received.max_tokens} tokens`);
+});
+
 test('of_two_providers_with_one_name_a_batch_uses_the_one_that_calls_use', async () => {
     await call(openai, chat('doubled'));
     const file = await upload(openai, chat('doubled'));

@@ -14,7 +14,7 @@ const conf = `${cluster.dir}/edge-1.conf`;
 writeFileSync(conf, readFileSync(conf, 'utf8').replace('[edge]\n', '[edge]\nlitellm_routes = true\n'));
 await cluster.startAll();
 const dollarEach = priced({ input_cost_per_request: '1' });
-await importPrices(cluster, { flat: dollarEach, long: priced({ input_cost_per_token: '1e-9', output_cost_per_token: '0.0001' }) });
+await importPrices(cluster, { flat: dollarEach, long: priced({ input_cost_per_token: '1e-9', output_cost_per_token: '0.00015' }) });
 
 async function send(key, path, body, headers = {}) {
     const answer = await fetch(`${cluster.edgeUrl(1)}${path}`, {
@@ -104,7 +104,7 @@ test('a personal key is told the budget with the least left, and other keys only
 test('a refusal tells a person whom to ask before it speaks of tokens', async () => {
     const { org, admin, ann, key, budget } = await company('asks');
     const refusal = async (text, headers) => {
-        const { status, json } = await send(text, '/v1/chat/completions', chat('long', { max_tokens: 24000 }), headers);
+        const { status, json } = await send(text, '/v1/chat/completions', chat('long', { max_tokens: 16_000 }), headers);
         assert.equal(status, 402, json.error?.message);
         return json.error.message;
     };
@@ -112,7 +112,7 @@ test('a refusal tells a person whom to ask before it speaks of tokens', async ()
     const each = await budget('member', '*', '2.5');
     await asCodex(key);
     assert.match(await refusal(key), new RegExp('^Your personal monthly budget has \\$1\\.50 of \\$2\\.50 left, too little for this call\\. '
-        + 'It resets on [^,]+, or an administrator can raise it\\. A max_tokens of 1\\d{4} fits this budget\\.$'));
+        + 'It resets on [^,]+, or an administrator can raise it\\. A max_tokens of 9\\d{3} fits this budget\\.$'));
 
     const lead = await join(cluster, 'asks', 'lead@asks.example.com', 'member', ['--team', 'research']);
     await admin.ok('member/set', { member: lead.email, lead: true });

@@ -167,6 +167,7 @@ test('setup --restore keeps every charge if only the configuration is lost', asy
     await machine.shell('holdfast-ledger salvage --data holdfast/data/node --to last && mv holdfast lost');
     const restored = await machine.trySetup(['--json', '--restore', 'last', '--yes', ...FREE_PORTS], { https_proxy: 'http://127.0.0.1:9' }, true);
     assert.match(restored.stdout, /The edge ignores \$https_proxy/, "the backup's release may not know [outbound]");
+    assert.match(readFileSync(machine.file('edge.conf'), 'utf8'), /^hold_wait_max_ms = 240000$/m);
     machine.stands = restored.json;
     await machine.run();
     await charged(machine, 1);
@@ -190,6 +191,7 @@ test('setup --restore takes a backup of the last release alone, keeps its prices
     await fresh.setup('--restore', BACKUP, ...flags);
     await fresh.run();
     assert.deepEqual(await fresh.ctl('price', 'show', 'small'), price);
+    assert.deepEqual(readFileSync(fresh.file('edge.conf'), 'utf8').match(/^hold_wait\w+/gm), ['hold_wait_ms'], 'that release rejects hold_wait_max_ms');
     assert.equal((await fresh.call()).status, 200);
     await charged(fresh, 2);
     await fresh.ctl('outbox', 'resume');

@@ -65,7 +65,7 @@ test('F17_exact_puts_the_word_into_type_and_no_client_tries_again', async () => 
 test('F17_the_message_calls_a_budget_exceeded_although_money_is_left', async () => {
     const { apiKey } = await limited('half', '0.201');
     await apis.chat({ model: 'tiny', metadata: { mock_tokens: '1000' } }, 2, apiKey);
-    await assert.rejects(apis.chat({ model: 'tiny' }, 2, apiKey),
+    await assert.rejects(apis.chat({ model: 'tiny', reasoning: { max_tokens: 99_000 } }, 2, apiKey), // This keeps the limit from being lowered.
         /budget of \$0\.201 exceeded\. \$0\.19\d+ of it is left, and this call can cost up to \$0\.2\d+\. Lower max_tokens, wait until /);
 });
 

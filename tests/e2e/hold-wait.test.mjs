@@ -133,11 +133,11 @@ test('F84_a_call_reaches_no_provider_if_its_client_leaves_or_its_money_goes_whil
     const client = new AbortController();
     const left = assert.rejects(call('never', { signal: client.signal }), { name: 'AbortError' });
     await waiting(1);
-    const others = [call('never'), call('never')];
+    const others = [call('never', { holds: '0.30' }), call('never', { holds: '0.30' })]; // So low a limit is not lowered.
     await waiting(3);
     client.abort();
     await Promise.all([left, waiting(2)]);
-    await org.ctl('budget', 'put', '--budget', String(budget), '--limit', '0.71');
+    await org.ctl('budget', 'put', '--budget', String(budget), '--limit', '0.31');
     await end();
     assert.deepEqual(await Promise.all(others), ['budget_exceeded', 'budget_exceeded']);
     assert.equal((await org.quiet()).usage_nanos, COST);

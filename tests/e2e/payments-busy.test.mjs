@@ -20,7 +20,7 @@ const shop = await startShop({ after }, { async prepare(cluster) {
     writeFileSync(conf, `${readFileSync(conf, 'utf8').replace('[edge]\n', '[edge]\nmetrics = 127.0.0.1:0\n')}
 [batches]\ntoken_file = batches.token\npoll_ms = 100\n`);
     // 1,000 tokens of output cost $1, also in a batch.
-    for (const [model, output, serviceClass] of [['dollar', '1000', 'standard'], ['dollar', '1000', 'batch'], ['tenfold', '10000', 'standard']]) {
+    for (const [model, output, serviceClass] of [['dollar', '10000', 'standard'], ['dollar', '10000', 'batch']]) {
         await cluster.ctl('price', 'set', model, '--input', '0', '--output', output, '--class', serviceClass);
     }
 } });
@@ -45,8 +45,8 @@ async function found(name, dollars, { topup = true } = {}) {
     return Object.assign(payer, { intent, apiKey: (await payer.key('k')).api_key });
 }
 
-/** The body of a call that holds so many dollars, and spends `spends`. */
-const holding = (dollars, spends = dollars) => chat('dollar', { max_tokens: 1000 * dollars, metadata: { mock_tokens: 1000 * spends } });
+/** The body of a call that holds so many dollars, and spends `spends`. Its limit is too low to be lowered. */
+const holding = (dollars, spends = dollars) => chat('dollar', { max_tokens: 100 * dollars, metadata: { mock_tokens: 100 * spends } });
 
 async function send(payer, body, path) {
     const answer = await post(cluster.edgeUrl(1), payer.apiKey, body, { path });
@@ -258,11 +258,11 @@ test('F41_every_api_tells_of_a_topup_and_with_a_refused_key_everybody_hears_that
     const payer = await found('stuck', 30);
     await fileBatch(payer, 15, 1);
     stripe.secretKey = 'sk_test_rolled';
-    const gemini = { contents: [{ role: 'user', parts: [{ text: 'hi' }] }], generationConfig: { maxOutputTokens: 40_000 } };
+    const gemini = { contents: [{ role: 'user', parts: [{ text: 'hi' }] }], generationConfig: { maxOutputTokens: 4000 } };
     const refusals = async () => [
         await send(payer, holding(20)), // credit_in_flight
         await send(payer, holding(40)),
-        await send(payer, { model: 'dollar', input: 'hi', max_output_tokens: 40_000 }, '/v1/responses'),
+        await send(payer, { model: 'dollar', input: 'hi', max_output_tokens: 4000 }, '/v1/responses'),
         await send(payer, holding(40), '/v1/messages'),
         await send(payer, gemini, '/v1beta/models/dollar:generateContent'),
         await batch(payer, 40),
@@ -294,7 +294,7 @@ test('F41_every_api_tells_of_a_topup_and_with_a_refused_key_everybody_hears_that
     await look(payer, 'stuck', { Overview: ['A top-up of $50.00 is stuck'], Alerts: ['It is retried every minute'], Billing: ['Stuck'] });
 
     // A stream whose hold cannot grow tells it in its last message.
-    const stream = { model: 'tenfold', input: 'hi', stream: true, max_output_tokens: 4000, metadata: { mock_tokens: '4000', mock_interval_ms: '2' } };
+    const stream = { model: 'dollar', input: 'hi', stream: true, max_output_tokens: 4000, metadata: { mock_tokens: '4000', mock_interval_ms: '2' } };
     const cut = await post(cluster.edgeUrl(1), payer.apiKey, stream, { path: '/v1/responses' });
     assert.equal(cut.status, 200, cut.body.toString());
     assert.match(cut.body.toString().slice(-3000), /^event: error\n.*top-up is stuck/m);

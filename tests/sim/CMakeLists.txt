@@ -78,7 +78,7 @@ set_tests_properties(sim.billing sim.billing_fails_at_level_8 PROPERTIES TIMEOUT
 # The edge's machine for money, against a provider's own bill. More: bin/money-sim --seeds 100000
 add_executable(money-sim campaign.c command.c events.c money_answer.c money_cache.c money_check.c
                          money_edge.c money_ledger.c money_mishaps.c money_mutants.c money_provider.c
-                         money_reach.c money_rounds.c money_sim.c money_strict.c secrets.c)
+                         money_reach.c money_rounds.c money_sim.c money_strict.c money_wait.c secrets.c)
 target_link_libraries(money-sim PRIVATE holdfast_edge holdfast_core)
 foreach(name edge_prices_find edge_prices_row base_random edge_remedy_granted edge_billed_margin
              edge_cached_tokens edge_remedy_patience_ms edge_grow edge_answer_expect edge_json_size

@@ -90,7 +90,15 @@ static bool is_unstoppable(void)
 /* Returns whether the edge may choose the bound that the provider gets. */
 static bool edge_bounds(const struct client *client)
 {
-    return client->own_bound == 0 || (client->streams && is_unstoppable());
+    return client->own_bound == 0 || !client->streams || is_unstoppable();
+}
+
+/* Returns the lowest bound that the edge may choose. */
+static int64_t least_output(const struct client *client)
+{
+    if (client->streams || client->own_bound == 0)
+        return LEAST_OUTPUT;
+    return wait_own_floor(client);
 }
 
 bool check_is_broken_off(const struct call *c)
@@ -236,17 +244,17 @@ static int64_t input_with_margin(const struct call *c)
     return (tokens + c->work.hidden + 2 * sums.most_hidden) * world.input_price;
 }
 
-/* A bound that the client has named is not lowered. Its call holds all of it, unless it is a
- * stream. That needs room for its estimate: twice its text, its silence at the highest pace, and a
- * reserve. */
+/* A stream that keeps its client's bound needs room for its estimate: twice its text, its silence at
+ * the highest pace, and a reserve. */
 static int64_t output_with_margin(const struct call *c, int64_t silent, int64_t wanted)
 {
     const struct client *client = c->client;
     const bool rounds_take_money = client->streams && client->searches > 0;
+    const int64_t output = MAX(wanted * 3 / 2, least_output(client));
+    if (!client->streams && client->own_bound > 0)
+        return MIN(output, client->own_bound);
     if (edge_bounds(client) && !rounds_take_money)
-        return MAX(wanted * 3 / 2, LEAST_OUTPUT);
-    if (!client->streams)
-        return client->own_bound;
+        return output;
     const int64_t pace = MAX(world.pace, ASSUMED_PACE);
     const int64_t silence = (silent / world.pace + 1) * pace;
     const int64_t estimate = 2 * wanted + silence + 12 * pace + LEAST_OUTPUT;
@@ -319,7 +327,7 @@ static void check_crowd(const struct call *c)
 static void check_wait(const struct call *c)
 {
     if (c->ending != ENDED_REFUSED || world.hold_wait_ms == 0 || !edge_bounds(c->client) ||
-        c->client->searches > 0 || c->waited_ms < (uint64_t)world.hold_wait_ms)
+        c->client->searches > 0 || c->waited.total_ms < (uint64_t)world.hold_wait_ms)
         return;
     const struct proto_refused *budget = &c->result.body.refused;
     int64_t left = 0;
@@ -327,7 +335,7 @@ static void check_wait(const struct call *c)
         left = budget->limit - budget->spent - budget->held - budget->growth_room;
     if (c->result.code == PROTO_CREDIT_IN_FLIGHT)
         left = c->result.body.short_of.available;
-    int64_t output = LEAST_OUTPUT;
+    int64_t output = least_output(c->client);
     if (world.bound_was_ignored) /* Later calls also hold an allowance beyond their bound. */
         output += c->money.bound.most_output - c->money.bound.max_output;
     const int64_t needed = with_fee(input_with_margin(c) + output * world.output_price);
@@ -464,6 +472,7 @@ void check_call(const struct call *c, int64_t paid_nanos)
     check_lone_call(c);
     check_crowd(c);
     check_wait(c);
+    check_waited(c);
     sums.paid_nanos += paid_nanos;
     if (c->meter.usage.seen)
         sums.most_hidden = MAX(sums.most_hidden, c->work.hidden);

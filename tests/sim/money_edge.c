@@ -61,6 +61,7 @@ void money_edge_open(void)
                                                "other"};
     const struct edge_provider_kind *kind = edge_kind_named(kinds[world.vendor]);
     edge.config.hold_wait_ms = world.hold_wait_ms;
+    edge.config.hold_wait_max_ms = world.hold_wait_max_ms;
     edge.config.default_max_output = DEFAULT_OUTPUT;
     edge.provider = (struct edge_provider){.kind = kind,
                                            .counters = kind->counters,
@@ -167,7 +168,7 @@ static struct edge_event size(struct call *c, bool has_hold)
                                                           (long long)c->money.bound.max_output);
     edge_body_measure(&s, &written, edge.billed);
     (void)edge_hold(&t, &s, price);
-    const bool may_wait = c->waited_ms < edge_remedy_patience_ms(&t);
+    const bool may_wait = edge_remedy_patience_ms(&t, c->waited) > 0;
     return (struct edge_event){
         .kind = EDGE_ON_sized,
         .sized = {.raised = c->money.bound.default_output > 0, .may_wait = may_wait}};
@@ -432,8 +433,11 @@ static struct edge_event stop(struct call *c, enum ending ending)
 static bool wait_for_holds(struct call *c)
 {
     const struct edge_try t = try_of(c);
-    if (c->waited_ms >= edge_remedy_patience_ms(&t))
+    if (edge_remedy_patience_ms(&t, c->waited) == 0)
         return false;
+    if (edge_backlog_update(&c->backlog, &c->result))
+        c->waited.stalled_ms = 0;
+    check_waiting(c);
     c->state = CALL_WAITS;
     c->asked_ms = world.now_ms;
     c->reserves = 0;
@@ -656,8 +660,9 @@ static void run(struct call *c)
 static enum edge_event_kind end_of_wait(struct call *c)
 {
     const struct edge_try t = try_of(c);
-    c->waited_ms += world.now_ms - c->asked_ms;
-    if (c->waited_ms >= edge_remedy_patience_ms(&t))
+    c->waited.total_ms += world.now_ms - c->asked_ms;
+    c->waited.stalled_ms += world.now_ms - c->asked_ms;
+    if (edge_remedy_patience_ms(&t, c->waited) == 0)
         return EDGE_ON_time;
     if (mishap_strikes(c, MISHAP_given_up))
         return EDGE_ON_given_up;

@@ -8,6 +8,7 @@
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
 #include "proto/budget.h"
+#include "proto/message/tentative.h"
 #include "tests/sim/secrets.h"
 
 #include <stdio.h>
@@ -166,6 +167,8 @@ void money_reserve(struct call *c)
         command.body.reserve.candidates.e[0].model = proto_str_of("unknown");
     c->result = *money_send(&command);
     c->is_unanswered = false;
+    if (proto_unspent(&c->result) > 0 && !proto_only_holds_refuse(&c->result))
+        c->lacked_money = true;
     if (c->result.code != PROTO_OK)
         return;
     c->hold = command.head.id;
@@ -206,10 +209,12 @@ void money_extend(struct call *c)
     if (!is_granted)
         return;
     c->held_nanos += extend->amount;
-    if (c->result.body.reserved.amount < c->granted_nanos)
+    if (c->result.body.reserved.amount < c->granted_nanos) {
         c->held_nanos = extend->shrink_to;
-    else if (extend->shrink_from > 0)
+        world.freed_ms = world.now_ms;
+    } else if (extend->shrink_from > 0) {
         check_fail("harm: a hold does not shrink");
+    }
     c->granted_nanos = c->result.body.reserved.amount;
 }
 
@@ -222,6 +227,9 @@ void money_settle(struct call *c, const struct proto_settle *settle)
     deliver(c, &command);
     CHECK(c->result.code == PROTO_OK);
     c->has_hold = false;
+    world.freed_ms = world.now_ms;
+    if (c->result.body.settled.cost > 0)
+        world.paid_ms = world.now_ms;
 }
 
 void money_release(struct call *c)
@@ -232,4 +240,5 @@ void money_release(struct call *c)
         return;
     CHECK(c->result.code == PROTO_OK);
     c->has_hold = false;
+    world.freed_ms = world.now_ms;
 }

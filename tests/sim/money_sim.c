@@ -326,6 +326,20 @@ static void draw_world(void)
         draw_worst_provider();
 }
 
+/* A framework starts non-streaming calls side by side. It sends the model's limit, or none. */
+static void draw_fan_out(void)
+{
+    const bool names_bound = world.vendor == VENDOR_MESSAGES || chance(700);
+    world.n_clients = CLIENTS_MAX;
+    for (struct client *client = world.clients; client < world.clients + CLIENTS_MAX; client++) {
+        draw_client(client, false);
+        client->streams = false;
+        client->own_bound = names_bound ? world.model_output : 0;
+        client->searches = 0;
+        write_body(client);
+    }
+}
+
 static void trace_world(void)
 {
     if (world.trace)
@@ -368,16 +382,23 @@ static bool play(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES])
     world.failure[0] = '\0';
     draw_world();
     world.ledger_is_slow = seed % 3 == 0;
+    const bool fans_out = seed % 13 == 11;
+    if (fans_out)
+        world.hold_wait_ms = 30000;
+    world.hold_wait_max_ms = seed % 5 == 0 ? 0 : 240000;
+    world.freed_ms = world.paid_ms = 0;
     world.key_is_revoked = world.bound_was_ignored = false;
     mishaps_begin(seed);
     check_begin();
     money_edge_open();
     money_ledger_open();
     play_neighbour();
-    trace_world();
     const bool alike = chance(500);
     for (unsigned i = 0; i < world.n_clients; i++)
         draw_client(&world.clients[i], alike && i > 0);
+    if (fans_out)
+        draw_fan_out();
+    trace_world();
     while (world.failure[0] == '\0' && tick()) {
         world.now_ms += TICK_MS;
         if (world.now_ms > OVER_MS)

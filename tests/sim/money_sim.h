@@ -11,12 +11,14 @@
  *   money_mishaps.c    draws lost messages, retries, revoked keys and other mishaps
  *   money_reach.c      which moves of the edge's machine the seeds have reached
  *   money_check.c      the promises of docs/reference/charging.md
+ *   money_wait.c       how long a call waits, and when it may lose its own output bound
  *   money_cache.c      when an early end must pay cache reads, and when it may
  *   money_strict.c     the promise of the strict ceiling, which has no exception
  */
 #ifndef HOLDFAST_TESTS_SIM_MONEY_SIM_H
 #define HOLDFAST_TESTS_SIM_MONEY_SIM_H
 
+#include "edge/money/afford.h"
 #include "edge/money/machine.h"
 #include "tests/sim/campaign.h"
 #include "tests/sim/events.h"
@@ -46,6 +48,8 @@ enum {
     X(lowered)                                                                                     \
     X(raised)                                                                                      \
     X(counted)                                                                                     \
+    X(waited_long)                                                                                 \
+    X(own_lowered)                                                                                 \
     X(waited)                                                                                      \
     X(extended)                                                                                    \
     X(shrunk)                                                                                      \
@@ -184,15 +188,17 @@ struct call {
     bool was_guarded;
     unsigned retries;
     enum edge_provider_end close_cause;
-    uint64_t extended_ms; /* The extend that is under way ends then. */
-    uint64_t asked_ms;    /* When a waiting call last asked for its hold. */
-    uint64_t waited_ms;   /* The time that all its tries have waited for open holds. */
+    uint64_t extended_ms;      /* The extend that is under way ends then. */
+    uint64_t asked_ms;         /* When a waiting call last asked for its hold. */
+    struct edge_waited waited; /* The time that all its tries have waited for open holds. */
+    struct edge_backlog backlog;
     /* for the checks */
     bool has_hold;         /* By the ledger's answers, and not by what the machine believes. */
     int64_t held_nanos;    /* The same. It is without the fee. */
     int64_t granted_nanos; /* The same with the fee. */
     bool lacks_extend;     /* An extend of this hold was refused, lost or not sent. */
     bool lacks_target;     /* No target was left for the call. */
+    bool lacked_money;     /* A reserve would have been refused even without open holds. */
     bool had[MISHAPS];
     unsigned reserves;     /* Since its last wait. */
     int64_t unspent_nanos; /* When it got its hold, or was refused. */
@@ -218,7 +224,9 @@ struct world {
     uint32_t fee_ppm;
     int64_t limit_nanos;
     enum { LIMIT_KEY, LIMIT_ORG, LIMIT_BALANCE, LIMITS } limit;
-    int64_t hold_wait_ms;
+    int64_t hold_wait_ms, hold_wait_max_ms;
+    uint64_t freed_ms;   /* A hold has last ended or shrunk then. */
+    uint64_t paid_ms;    /* A hold has last ended with a charge then. */
     bool ledger_is_slow; /* It answers a running stream's extend only at the next tick. */
     bool key_is_revoked, bound_was_ignored;
     /* the provider */
@@ -316,7 +324,7 @@ void reach_note(enum edge_money_state state, enum edge_event_kind event);
 struct reach reach_count(bool prints_missing);
 
 /* money_mutants.c */
-enum { MONEY_MUTANTS = 42 };
+enum { MONEY_MUTANTS = 46 };
 extern const struct campaign_mutant money_mutants[MONEY_MUTANTS];
 void money_mutant_choose(unsigned mutant);
 
@@ -340,6 +348,14 @@ static inline double dollars(int64_t nanos)
 {
     return (double)nanos / 1e9;
 }
+
+/* money_wait.c */
+/* Returns the lowest output bound that a non-streaming call with its own bound may get. */
+int64_t wait_own_floor(const struct client *client);
+/* The call is about to wait once more. */
+void check_waiting(const struct call *c);
+/* A try has ended. */
+void check_waited(const struct call *c);
 
 /* money_cache.c */
 /* Returns the tokens of the input that must be charged as cache reads. */

@@ -32,6 +32,7 @@ struct init_plan {
     bool trust_cost, plain_http;
     bool shares_providers; /* The edge gets providers.key. */
     bool waits_for_holds;
+    bool waits_long; /* The edge gets hold_wait_max_ms. */
     struct proto_uuid cluster;
     struct proto_hash seed, operator_hash;
 };

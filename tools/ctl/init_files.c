@@ -160,6 +160,9 @@ void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const c
             state_dir);
     if (p->waits_for_holds)
         fprintf(f, "; how long a call waits for money that other calls hold\nhold_wait_ms = 30000\n");
+    if (p->waits_long)
+        fprintf(f, "; a non-streaming call waits up to this long while those calls keep finishing\n"
+                   "hold_wait_max_ms = 240000\n");
     if (p->shares_providers)
         fprintf(f, "; opens the providers that all edges share\nproviders_key = providers.key\n");
     if (p->spool_dir)

@@ -25,7 +25,16 @@ enum {
 };
 
 #define HOSTED_TOOLS_HINT "The call needs less without hosted tools, such as web search."
+#define INPUT_HINT "A shorter or new conversation needs less."
 #define OTHER_MODEL_HINT "The budget counts a fallback or tool model of this call."
+
+/* Returns the field in which the client sends its output bound. */
+static const char *bound_field(const struct edge_call *call)
+{
+    if (call->bound_alias != NULL)
+        return call->bound_alias;
+    return call->dialect->bound_field;
+}
 
 static bool holds_window(const struct exchange_refused *f)
 {
@@ -138,6 +147,17 @@ static int64_t fitting_bound(const struct exchange_refused *f, int64_t room)
     return tokens;
 }
 
+/* Returns whether the input alone exceeds `room`, or leaves too little of it for the output. */
+static bool is_input_too_long(const struct exchange_refused *f, int64_t room)
+{
+    const struct edge_bound *b = f->t->bound;
+    if (!f->t->call->bounds_output || b->input_tokens <= SHORTEST_TOKENS)
+        return false;
+    const int64_t input = with_fee(f, edge_cover_nanos(&b->cover, 0));
+    const int64_t needed = edge_refusal_needed(f->error);
+    return input > room || edge_remedy_would_fit(f->t, needed, room + input - smallest_hold(f));
+}
+
 /* Adds at most one hint on how the call can fit `room`. */
 static void add_hint(const struct exchange_refused *f, int64_t room)
 {
@@ -153,15 +173,14 @@ static void add_hint(const struct exchange_refused *f, int64_t room)
     else if (part != NULL)
         edge_error_add(e, " %s", part);
     else if (tokens > 0 && tells_tokens)
-        edge_error_add(e, " A %s of %lld fits this budget.", call->dialect->bound_field,
-                       (long long)tokens);
+        edge_error_add(e, " A %s of %lld fits this budget.", bound_field(call), (long long)tokens);
     else if (tokens > 0)
-        edge_error_add(e, " A lower %s may fit.", call->dialect->bound_field);
+        edge_error_add(e, " A lower %s may fit.", bound_field(call));
     else if (holds_window(f))
         edge_error_add(e, " The model's whole context window is held for %s.",
                        call->parts.windowed);
-    else if (is_mostly_stored(f))
-        edge_error_add(e, " A new conversation needs less.");
+    else if (is_input_too_long(f, room))
+        edge_error_add(e, " " INPUT_HINT);
     else if (call->max_output > 0)
         name_allowance(f);
 }
@@ -182,14 +201,17 @@ static void explain_money(const struct exchange_refused *f, const struct proto_r
     const struct edge_bound *b = f->t->bound;
     edge_error_word_money(e, "this call", e->has_budget && fits_after_reset(f));
     const int64_t room = edge_refusal_left(e, r) - e->budget.growth_room;
-    const bool is_sized = !b->for_count && (b->flags & PROTO_RESERVE_UNPRICED) == 0;
-    const bool less_may_fit = is_sized && room >= MAX(smallest_hold(f), EDGE_NOTHING_NANOS);
+    const bool is_priced = (b->flags & PROTO_RESERVE_UNPRICED) == 0;
+    const bool less_may_fit = e->lack == EDGE_LACK_SPENT && is_priced &&
+                              room >= MAX(smallest_hold(f), EDGE_NOTHING_NANOS);
     if (e->budget.of_others)
         edge_error_add(e, " " OTHER_MODEL_HINT);
     else if (e->budget.narrowed)
         edge_error_add(e, " Other models do not count towards this budget.");
-    else if (e->lack == EDGE_LACK_SPENT && less_may_fit)
+    else if (less_may_fit && !b->for_count)
         add_hint(f, room);
+    else if (less_may_fit && is_input_too_long(f, room)) /* It is held at its fewest tokens. */
+        edge_error_add(e, " " INPUT_HINT);
 }
 
 /* ---- nm_budget_errors: programs match this text, so it must not change ---- */
@@ -232,7 +254,7 @@ static const char *spend_less(const struct exchange_refused *f, int64_t room, co
     return others ? blame_others(&call->parts, cause) : blame_input(f, cause);
 }
 
-static void explain_as_nm(const struct exchange_refused *f, const char *lower)
+static void explain_as_nm(const struct exchange_refused *f)
 {
     struct edge_error *e = f->error;
     if (e->budget.of_others) {
@@ -240,9 +262,11 @@ static void explain_as_nm(const struct exchange_refused *f, const char *lower)
         edge_error_add(e, " " OTHER_MODEL_HINT " Without that model, it does not apply.");
         return;
     }
-    char text[CAUSE_BYTES] = "";
+    char text[CAUSE_BYTES] = "", lower[CAUSE_BYTES] = "";
     struct proto_text cause = proto_text_over(text, sizeof text);
     const char *smaller = "";
+    if (f->t->call->bounds_output)
+        (void)snprintf(lower, sizeof lower, "Lower %s", f->t->call->dialect->bound_field);
     if (edge_error_left(e) >= smallest_hold(f))
         smaller = spend_less(f, edge_error_left(e), lower, &cause);
     edge_error_word_nm(e, text, smaller);
@@ -279,7 +303,7 @@ static const char *need_less(const struct exchange_refused *f, const char *lower
                                   : "The limit is strict, so it counts the most that a call can "
                                     "need. ");
     if (call->bounds_output && input + beyond + call->choices <= l->limit) {
-        if (strict && edge_bound_is_own(f->t->bound, call)) {
+        if (strict && call->max_output == 0 && edge_bound_is_own(f->t->bound, call)) {
             proto_text_put(cause, "This call names no bound of its output, and gets ");
             proto_text_int(cause, f->t->bound->max_output);
             proto_text_put(cause, ". ");
@@ -350,7 +374,7 @@ void exchange_advise(const struct exchange_refused *f, const struct proto_result
     struct edge_error *e = f->error;
     const uint64_t index = e->ledger_index;
     if (f->t->call->bounds_output)
-        (void)snprintf(lower, sizeof lower, "Lower %s", f->t->call->dialect->bound_field);
+        (void)snprintf(lower, sizeof lower, "Lower %s", bound_field(f->t->call));
     if (r->code == PROTO_UNBOUNDED_REQUEST && f->t->call->unbounded != NULL) {
         explain_unbounded(f);
     } else if (r->code == PROTO_MODEL_UNPRICED) {
@@ -358,7 +382,7 @@ void exchange_advise(const struct exchange_refused *f, const struct proto_result
     } else if (r->code == PROTO_REQUEST_EXCEEDS_LIMIT) {
         edge_error_advise_tokens(e, text, need_less(f, lower, &cause));
     } else if (f->t->config->nm_budget_errors && edge_error_has_nm_form(e)) {
-        explain_as_nm(f, lower);
+        explain_as_nm(f);
     } else if (e->has_budget || e->has_credit) {
         explain_money(f, r);
     }
@@ -408,5 +432,5 @@ void exchange_advise_extend(const struct edge_try *t, const struct edge_held *he
     if (t->bound->watch.wanted > 0)
         edge_error_add(e, " " HOSTED_TOOLS_HINT);
     else if (is_cut_early && t->call->max_output > 0)
-        edge_error_add(e, " A lower %s may help.", t->call->dialect->bound_field);
+        edge_error_add(e, " A lower %s may help.", bound_field(t->call));
 }

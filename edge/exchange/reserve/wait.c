@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/reserve/wait.h"
 
-#include "edge/money/afford.h"
 #include "proto/budget.h"
 #include "proto/message/private_budget.h"
 
@@ -20,6 +19,8 @@ struct edge_wait_queue {
     struct exchange_wait *asker;       /* NULL: all calls are in EX_WAIT. */
     struct exchange_wait *smaller;     /* It asks next. NULL: the first call does. */
     uint64_t due_ms;
+    struct edge_backlog backlog;
+    uint64_t moved_ms; /* A refusal has last shown then that a hold has ended. 0: none has. */
 };
 
 struct edge_wait_list *exchange_wait_list(struct edge_context *ctx, const struct proto_uuid *org)
@@ -80,12 +81,16 @@ bool exchange_join_queue(struct exchange_wait *w, struct edge_context *ctx,
     if (q == NULL)
         return false;
     w->needed_nanos = edge_refusal_needed(e);
+    if (edge_backlog_update(&q->backlog, r))
+        q->moved_ms = uv_now(ctx->loop);
     if (q == w->queue) {
         find_smaller(q, MIN(edge_refusal_left(e, r), w->needed_nanos - 1));
         q->asker = NULL;
         return true;
     }
     exchange_leave_queue(w, ctx);
+    if (edge_backlog_update(&w->backlog, r)) /* The call may have been in no queue to see that. */
+        w->before.stalled_ms = 0;
     TAILQ_INSERT_TAIL(&q->calls, w, entry);
     ctx->n_queued++;
     w->queue = q;
@@ -100,8 +105,9 @@ void exchange_leave_queue(struct exchange_wait *w, struct edge_context *ctx)
         return;
     TAILQ_REMOVE(&q->calls, w, entry);
     ctx->n_queued--;
+    w->before = exchange_waited(w, uv_now(ctx->loop));
+    w->backlog = q->backlog;
     w->queue = NULL;
-    w->waited_ms += uv_now(ctx->loop) - w->since_ms;
     if (q->smaller == w)
         q->smaller = NULL;
     if (q->asker == w) {
@@ -112,6 +118,16 @@ void exchange_leave_queue(struct exchange_wait *w, struct edge_context *ctx)
         LIST_REMOVE(q, entry);
         free(q);
     }
+}
+
+struct edge_waited exchange_waited(const struct exchange_wait *w, uint64_t now_ms)
+{
+    if (w->queue == NULL)
+        return w->before;
+    const uint64_t queued_ms = now_ms - w->since_ms;
+    return (struct edge_waited){
+        .total_ms = w->before.total_ms + queued_ms,
+        .stalled_ms = MIN(w->before.stalled_ms + queued_ms, now_ms - w->queue->moved_ms)};
 }
 
 /* ---- asking again ---- */

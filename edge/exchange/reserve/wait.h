@@ -8,6 +8,8 @@
  *   the first call   every half second, after a settlement here, and when the last asker has left
  *   a smaller call   if the last refusal shows that it fits
  *
+ * The refusals of those calls tell the whole queue when a hold has ended, here or at another edge.
+ *
  * A new call asks before it joins a queue, so it is served at once if it fits. The memory budget
  * bounds the queues. All functions run on the worker's loop thread.
  */
@@ -15,6 +17,8 @@
 #define HOLDFAST_EDGE_EXCHANGE_RESERVE_WAIT_H
 
 #include "edge/exchange/context.h"
+#include "edge/money/afford.h"
+#include "edge/money/remedy.h"
 
 enum {
     EXCHANGE_WAIT_ASK_MS = 500,
@@ -28,8 +32,9 @@ struct exchange_wait {
     int64_t needed_nanos;          /* Its last reserve has needed so much. */
     struct edge_wait_queue *queue; /* NULL: the call is in none. */
     TAILQ_ENTRY(exchange_wait) entry;
-    uint64_t since_ms;  /* in that queue */
-    uint64_t waited_ms; /* in queues that it has left */
+    uint64_t since_ms;           /* in that queue */
+    struct edge_waited before;   /* in queues that it has left */
+    struct edge_backlog backlog; /* of the last queue, when the call left it */
 };
 
 /* `e` tells the refusal `r` by open holds of this org. Returns whether the call has a place. */
@@ -38,6 +43,8 @@ bool exchange_join_queue(struct exchange_wait *w, struct edge_context *ctx,
                          const struct edge_error *e);
 /* Call this when the call has its hold, or ends. It may be in no queue. */
 void exchange_leave_queue(struct exchange_wait *w, struct edge_context *ctx);
+/* Returns how long the call has waited, including the time in its present queue. */
+struct edge_waited exchange_waited(const struct exchange_wait *w, uint64_t now_ms);
 
 /* Returns the list that has the org's queues. Several orgs can share a list. */
 struct edge_wait_list *exchange_wait_list(struct edge_context *ctx, const struct proto_uuid *org);

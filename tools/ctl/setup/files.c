@@ -18,10 +18,19 @@ static void print_web_url(FILE *f, const struct setup *s)
                reach_address(scheme, s->host[0], s->plan.web_port).text);
 }
 
+/* A restored cluster keeps the level of its backup, and may yet roll back to that level's release. */
+static bool may_write_long_wait(const struct setup *s)
+{
+    enum { LONG_WAIT_LEVEL = 20 }; /* Releases before this level reject hold_wait_max_ms. */
+    yyjson_mut_val *level = yyjson_mut_obj_get(setup_backup(s), "level");
+    return level == NULL || yyjson_mut_get_uint(level) >= LONG_WAIT_LEVEL;
+}
+
 static void print_edge(FILE *f, const struct setup *s)
 {
     struct init_plan plan = s->plan;
     plan.waits_for_holds = true;
+    plan.waits_long = may_write_long_wait(s);
     plan.shares_providers = true;
     init_text_edge_head(f, &plan, 1, s->place.system ? PLACE_SYSTEM_STATE : "data/edge");
     print_web_url(f, s);

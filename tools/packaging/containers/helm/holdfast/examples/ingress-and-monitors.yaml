@@ -17,8 +17,8 @@ extraObjects:
       name: {{ .Release.Name }}
       namespace: {{ .Release.Namespace | quote }}
       annotations:
-        # A non-streaming call can be silent for 65 minutes. The edges limit the size of a body.
-        nginx.ingress.kubernetes.io/proxy-read-timeout: "4000"
+        # A non-streaming call can be silent for 69 minutes. The edges limit the size of a body.
+        nginx.ingress.kubernetes.io/proxy-read-timeout: "4200"
         nginx.ingress.kubernetes.io/proxy-body-size: "0"
         nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
         nginx.ingress.kubernetes.io/proxy-buffering: "off"

@@ -55,6 +55,9 @@ edge.conf: |
   {{- if and (not (hasKey ($edge.settings | default dict) "hold_wait_ms")) (or (not $installed) (contains "hold_wait_ms" $installed)) }}
   hold_wait_ms = 30000
   {{- end }}
+  {{- if and (not (hasKey ($edge.settings | default dict) "hold_wait_max_ms")) (or (not $installed) (contains "hold_wait_max_ms" $installed)) }}
+  hold_wait_max_ms = 240000
+  {{- end }}
   {{- if and (not (hasKey ($edge.settings | default dict) "drain_delay_ms")) (or (not $installed) (contains "drain_delay_ms" $installed)) }}
   drain_delay_ms = 5000
   {{- end }}
