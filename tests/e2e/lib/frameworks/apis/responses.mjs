@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // OpenAI's Responses at the mock provider. Unless a request says `store: false`, the response and each of
 // its items are stored. A response's ID stands for its whole conversation, and an item's ID for that item.
-import { CALL_TOKENS, settings, thinking, writing } from '../model.mjs';
+import { CALL_TOKENS, prose, settings, thinking, writing } from '../model.mjs';
 import { blocksOf, invalid, namedEvent, nowS, said, textOf } from './common.mjs';
+
+/** OpenAI explains its web search to the model. Recorded pairs 12322 and 12352 read that prefix from the cache. */
+const SEARCH_INSTRUCTIONS = prose(4400);
 
 function storedItem(store, id) {
     if (!store.has(id)) {
@@ -47,7 +50,8 @@ function read({ body, store }) {
     if (typeof items === 'string') {
         items = [{ role: 'user', content: items }];
     }
-    const prompt = [...settings(body.tools, body.instructions), ...previousEntries(body, store), ...items.flatMap((item) => entriesOf(item, store))];
+    const search = body.tools?.some(({ type }) => type.startsWith('web_search')) && SEARCH_INSTRUCTIONS;
+    const prompt = [...settings(search, body.tools, body.instructions), ...previousEntries(body, store), ...items.flatMap((item) => entriesOf(item, store))];
     return { prompt, limit: body.max_output_tokens, streams: body.stream };
 }
 
