@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/fact.h"
 #include "proto/message/release_reason.h"
+#include "proto/routing_suffix.h"
 
 _Static_assert(sizeof(struct usage_fact) + USAGE_WHO_MAX + 1 + PROTO_NAME_MAX + 16 <=
                    USAGE_FACT_MAX,
@@ -443,10 +444,18 @@ unsigned usage_who_wanted(struct usage_who *wanted, const struct proto_usage_que
     return given;
 }
 
+static bool name_matches(unsigned dimension, struct proto_str name, struct proto_str wanted)
+{
+    if (wanted.n == 0 || proto_str_eq(name, wanted))
+        return true;
+    return dimension == PROTO_BY_model &&
+           proto_str_eq(proto_routed_model(name), proto_routed_model(wanted));
+}
+
 bool usage_who_matches(const struct usage_who *who, const struct usage_who *wanted)
 {
     for (unsigned i = 0; i < USAGE_NAMES; i++)
-        if (wanted->name[i].n > 0 && !proto_str_eq(who->name[i], wanted->name[i]))
+        if (!name_matches(PROTO_BY_customer + i, who->name[i], wanted->name[i]))
             return false;
     return (!wanted->team || who->team == wanted->team) &&
            (!wanted->key || who->key == wanted->key);

@@ -98,6 +98,8 @@ static bool add_sum(struct admin_advice *a, const union admin_row *row)
         admin_names_add(a->reading, name);
     if (dimension == PROTO_BY_model && advice_plain_model(name).n < name.n)
         admin_names_add(a->reading, advice_plain_model(name));
+    if (dimension == PROTO_BY_model && proto_routed_model(name).n < name.n)
+        admin_names_add(a->reading, proto_routed_model(name));
     return true;
 }
 
