@@ -54,7 +54,7 @@ const struct edge_price *edge_answer_row(const struct edge_prices *prices,
     if (row == NULL)
         return other;
     /* Rows of one model often differ in what they leave out, so only input and output decide. */
-    if (!prices_cost_more(other, row) || is_operators(prices, row, told))
+    if (!prices_row_costs_more(other, row) || is_operators(prices, row, told))
         return NULL;
     return other;
 }

@@ -2,12 +2,12 @@
 #include "edge/mirror/list_price.h"
 
 #include "edge/mirror/prices_int.h"
+#include "proto/base/str.h"
 #include "proto/prices/prices.h"
 #include "proto/provider/preset.h"
 
 #include <stdio.h>
 #include <string.h>
-#include <sys/param.h>
 
 /* All workers share this table. It stays empty if there is no memory for it. */
 static struct prices built_in;
@@ -71,24 +71,14 @@ enum prices_origin prices_origin_of(const struct edge_prices *prices, const stru
     return origin;
 }
 
-bool prices_cost_more(const struct edge_price *a, const struct edge_price *b)
+bool prices_is_stand_in(const struct edge_price *row)
 {
-    static const int64_t inputs[] = {0, UINT32_MAX};
-    for (size_t i = 0; i < sizeof inputs / sizeof *inputs; i++)
-        for (unsigned unit = PROTO_UNIT_input; unit <= PROTO_UNIT_output; unit++)
-            if (proto_price_of(a->points, a->n_points, PROTO_CLASS_standard, unit, inputs[i]) >
-                MAX(proto_price_of(b->points, b->n_points, PROTO_CLASS_standard, unit, inputs[i]),
-                    0))
-                return true;
-    return false;
+    return base_starts_with(row->model, PRICES_STAND_IN);
 }
 
 bool edge_route_resells(const struct edge_route *route)
 {
-    const struct provider_preset *preset = provider_preset_named(route->provider->kind->name);
-    if (preset == NULL || preset->price_prefix == NULL)
-        return false;
-    return strstr(preset->price_prefix, PRICES_FOUNDRY) != NULL;
+    return prices_provider_resells(route->provider->name, route->provider->kind->name);
 }
 
 static unsigned classes_of(const struct edge_price *row)
@@ -116,8 +106,12 @@ static bool serves_as_much(const struct edge_price *resold, const struct edge_pr
 bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_price *resold,
                             const struct edge_price *row)
 {
-    if (resold == NULL || edge_price_blended(resold) <= 0 || !serves_as_much(resold, row))
+    if (edge_price_blended(resold) <= 0 || !serves_as_much(resold, row))
         return false;
     /* At the same price, the vendor's row is better: it has more classes, tiers and options. */
-    return !costs_the_same(resold, row) && prices_origin_of(prices, row) == PRICES_ORIGIN_VENDOR;
+    if (costs_the_same(resold, row))
+        return false;
+    if (prices_is_stand_in(resold))
+        return !prices_may_be_own(prices, row);
+    return prices_origin_of(prices, row) == PRICES_ORIGIN_VENDOR;
 }

@@ -19,7 +19,7 @@ const struct edge_price *edge_base_row(const struct edge_prices *prices,
 bool edge_route_resells(const struct edge_route *route);
 /* Returns whether such a provider's row comes before `row`, which is the bare row of its model. It
  * does if it has another price, and `row` is only the vendor's list price. It must also price the
- * output, the searches and the classes that `row` prices. `resold` may be NULL. */
+ * output, the searches and the classes that `row` prices. */
 bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_price *resold,
                             const struct edge_price *row);
 /* Returns such a provider's row if it is more expensive than `row`, which prices a model at this

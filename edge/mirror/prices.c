@@ -247,9 +247,9 @@ bool prices_go_by_model(const struct edge_prices *p, const struct edge_route *ro
     return route->price_model[0] == '\0' && ledger_client_level(p->link) >= PROTO_LEVEL_PRICING;
 }
 
-bool prices_know_routing(const struct edge_prices *p)
+uint32_t prices_level(const struct edge_prices *p)
 {
-    return ledger_client_level(p->link) >= PROTO_LEVEL_ROUTING;
+    return ledger_client_level(p->link);
 }
 
 /* No update makes a model free, so $0 is the operator's choice, too. */

@@ -5,14 +5,12 @@
 #define HOLDFAST_EDGE_MIRROR_PRICES_INT_H
 
 #include "edge/mirror/prices.h"
-
-/* Catalogues have the other vendors' models at Azure under this prefix. */
-#define PRICES_FOUNDRY "azure_ai"
+#include "proto/prices/choice.h"
 
 /* Returns whether the target's row is found by its model, as it names no price_model. */
 bool prices_go_by_model(const struct edge_prices *p, const struct edge_route *route);
-/* Returns whether the ledger counts a routing suffix in the budgets of its base model. */
-bool prices_know_routing(const struct edge_prices *p);
+/* Returns the ledger's feature level. */
+uint32_t prices_level(const struct edge_prices *p);
 /* Returns whether the operator has set the row's prices, or the ledger cannot tell that. Such a row
  * gives way to no more expensive one. `row` has no factor. */
 bool prices_may_be_own(const struct edge_prices *p, const struct edge_price *row);
@@ -24,7 +22,21 @@ enum prices_origin {
     PRICES_ORIGIN_UNKNOWN,
 };
 enum prices_origin prices_origin_of(const struct edge_prices *prices, const struct edge_price *row);
-/* Returns whether input or output costs more by `a`, after a short or a long prompt. */
-bool prices_cost_more(const struct edge_price *a, const struct edge_price *b);
+/* A stand-in comes from `price update`, which also overwrites each general row that was not set by
+ * hand. So beside a stand-in, the general row needs no comparison. */
+bool prices_is_stand_in(const struct edge_price *row);
+
+/* `row` may be NULL. */
+static inline struct prices_found prices_found_at_edge(const struct edge_price *row)
+{
+    if (row == NULL)
+        return (struct prices_found){0};
+    return (struct prices_found){row, row->model, row->points, row->n_points};
+}
+
+static inline bool prices_row_costs_more(const struct edge_price *a, const struct edge_price *b)
+{
+    return prices_cost_more(prices_found_at_edge(a), prices_found_at_edge(b));
+}
 
 #endif

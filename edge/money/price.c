@@ -5,10 +5,9 @@
 #include "edge/dialect/json.h"
 #include "edge/mirror/like.h"
 #include "edge/mirror/list_price.h"
+#include "edge/mirror/price_row.h"
 #include "edge/money/region.h"
 #include "proto/message/provisional.h"
-#include "proto/openrouter_row.h"
-#include "proto/routing_suffix.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -88,24 +87,23 @@ static const struct edge_price *find_like(const struct edge_try *t, struct edge_
 
 /* OpenRouter's searches have other prices than the vendor's, and no cap covers them. A translation
  * leaves them out. */
-static bool caps_cover(const struct edge_try *t)
+static bool caps_cover(const struct edge_try *t, const struct prices_choice *choice)
 {
     const bool searches = t->call->parts.searches > 0 && !edge_try_is_translated(t);
-    if (searches && edge_base_row(t->prices, t->route, t->call->model) == NULL)
+    if (searches && choice->base.row == NULL)
         return false;
     return edge_hosts_caps_all(t->call, t->route);
 }
 
 /* A model stays unpriced if the one that it is like has no price for what is asked. */
-static enum edge_price_fault find_row(const struct edge_try *t, struct edge_call *call,
-                                      struct edge_bound *b, const struct edge_price **price)
+static enum edge_price_fault find_row(const struct edge_try *t, const struct prices_choice *choice,
+                                      struct edge_call *call, struct edge_bound *b,
+                                      const struct edge_price **price)
 {
-    const struct edge_price *plain = NULL, *like = NULL;
+    const struct edge_price *plain = choice->price.row, *like = NULL;
     b->lacking[0] = '\0';
-    if (call->model[0] != '\0')
-        plain = edge_prices_row(t->prices, t->route, call->model);
-    b->needs_caps = plain != NULL && edge_prices_need_caps(t->prices, t->route, call->model);
-    if (b->needs_caps && !caps_cover(t)) {
+    b->needs_caps = choice->needs_caps;
+    if (b->needs_caps && !caps_cover(t, choice)) {
         b->needs_caps = false;
         plain = NULL;
     }
@@ -139,24 +137,11 @@ static bool ledger_can_price(const struct edge_try *t)
     return t->level >= PROTO_LEVEL_PRICING;
 }
 
-/* A model with a routing suffix is named after its base model's row, so budgets for both names
- * count it. False: the name is too long. */
-static bool name_suffixed(const struct edge_call *call, const struct edge_price *base,
-                          struct edge_bound *b)
-{
-    const char *suffix = call->model + proto_without_routing(proto_str_of(call->model)).n;
-    char name[PROTO_NAME_MAX + 1];
-    if (snprintf(name, sizeof name, "%s%s", base->model, suffix) > PROTO_NAME_MAX)
-        return false;
-    memcpy(b->known_as, name, strlen(name) + 1);
-    return !b->by_option || name_option(name, call->option, b->known_as);
-}
-
 /* False: the name is too long. */
-static bool name_row(const struct edge_try *t, struct edge_bound *b, const struct edge_price *price)
+static bool name_row(const struct edge_try *t, const struct prices_choice *choice,
+                     struct edge_bound *b, const struct edge_price *price)
 {
     const struct edge_call *call = t->call;
-    const struct edge_route *route = t->route;
     const char *name = price != NULL ? price->model : call->model;
     memcpy(b->price_model, name, strlen(name) + 1);
     const size_t plain = strcspn(name, "@");
@@ -164,40 +149,32 @@ static bool name_row(const struct edge_try *t, struct edge_bound *b, const struc
                         strcmp(name + plain + 1, call->option) == 0 &&
                         strlen(name + plain) <= PROTO_OPTION_MAX &&
                         strchr(b->lacking, '@') == strrchr(b->lacking, '@');
-    b->resold = edge_route_resells(route);
+    b->resold = edge_route_resells(t->route);
     b->plain_bytes = splits ? (uint8_t)plain : 0;
     if (edge_bound_is_provisional(t->bound))
         return true;
-    if (price != NULL && route->upstream_model[0] == '\0' && route->price_model[0] == '\0') {
-        const struct edge_price *base = edge_base_row(t->prices, route, call->model);
-        if (base != NULL &&
-            (b->needs_caps || proto_openrouter_model(proto_str_of(base->model)).n > 0))
-            return name_suffixed(call, base, b);
+    if (price == NULL) {
+        memcpy(b->known_as, name, strlen(name) + 1);
+        return true;
     }
-    /* A plain host's row does not name the call. Budgets and lists may already know the model by
-     * the client's name, from calls that had a provisional price or none. */
-    const bool is_renamed =
-        route->upstream_model[0] != '\0' || b->needs_caps || route->provider->plain_host != NULL;
-    const struct edge_price *named = NULL;
-    if (price != NULL && (is_renamed || b->resold))
-        named = edge_prices_named(t->prices, route, call->model);
-    if (price != NULL && (is_renamed || named != NULL)) {
-        name = named != NULL ? named->model : call->model;
-        if (b->by_option)
-            return name_option(name, call->option, b->known_as);
-    }
-    memcpy(b->known_as, name, strlen(name) + 1);
-    return true;
+    if (!b->by_option)
+        return prices_choice_name(choice, b->known_as);
+    char without_option[PROTO_NAME_MAX + 1];
+    return prices_choice_name(choice, without_option) &&
+           name_option(without_option, call->option, b->known_as);
 }
 
 enum edge_price_fault edge_price_find(const struct edge_try *t, struct edge_call *call,
                                       struct edge_bound *b, const struct edge_price **price)
 {
-    const enum edge_price_fault fault = find_row(t, call, b, price);
+    struct prices_choice choice = {0};
+    if (call->model[0] != '\0')
+        choice = edge_prices_choose(t->prices, t->level, t->route, call->model);
+    const enum edge_price_fault fault = find_row(t, &choice, call, b, price);
     if (fault != EDGE_PRICE_FOUND)
         return fault;
     const uint32_t factor_ppm = edge_price_factor(t);
-    if (!name_row(t, b, *price))
+    if (!name_row(t, &choice, b, *price))
         return EDGE_PRICE_LACKS_VARIANT;
     if (*price == NULL || factor_ppm == 0 || call->dialect->free)
         return EDGE_PRICE_FOUND;

@@ -254,6 +254,24 @@ test('price update leaves a used-up budget for each model used up, and still upd
     assert.equal((await outcomeOf('openai/first')).prompt, 1);
 });
 
+test('price update keeps the lists, own prices and names of calls with a routing suffix', async (t) => {
+    const { key: first, stands: { org } } = m;
+    t.after(() => { m.key = first; });
+    await startWith('openrouter', 'openrouter', { 'openrouter/z-ai/glm': mapped(1, 2) }, '--models', 'z-ai/*,acme/*');
+    await m.ctl('price', 'set', 'mine', '--input', '3', '--output', '12');
+    await m.ctl('price', 'set', 'acme/own:floor', '--input', '4', '--output', '12');
+    await m.ctl('provider', 'route', 'quick', '--to', 'openrouter=openai/mine:nitro');
+    const waits = ['acme/own', 'openai/mine', 'z-ai/glm:exacto'];
+    const takes = ['acme/new', 'acme/new:exacto', 'z-ai/glm:free'];
+    site.list = { data: [...waits, ...takes].map((id) => listed(id, 2, 8)) };
+    const { changes, held_back: held } = await update();
+    assert.deepEqual([namesOf(held), namesOf(changes)], [waits, takes].map((ids) => ids.map((id) => `openrouter/${id}`)));
+    await refreshEdge();
+    assert.equal((await outcomeOf('quick')).prompt, 3);
+    m.key = (await m.ctl('key', 'create', '--org', org, '--models', 'z-ai/glm')).api_key;
+    assert.equal((await outcomeOf('z-ai/glm:exacto')).prompt, 1);
+});
+
 // The update predicts an edge's choice of a row. Here the edge itself says how it names each call.
 for (const preset of ['groq', 'azure', 'openrouter']) {
     test(`price update changes no model's name at an edge, for any pair of an active and a new row: ${preset}`, async (t) => {
@@ -317,7 +335,8 @@ test("price update gives a built-in row the price that its vendor's row has unde
 const DISPLACEMENTS = {
     "a provider's prefix": { provider: ['groq', 'groq', '--models', 'm*'], has: ['m', 'unrouted'], waits: ['groq/m'], takes: ['azure/m', 'groq/m-2027-01-01', 'groq/unrouted', 'm'] },
     "a bare name before the kind's prefix": { provider: ['fast', 'groq'], has: ['groq/m', 'n'], waits: ['fast/m', 'm'], takes: ['groq/n'] },
-    "Azure's two prefixes": { provider: ['eu', 'azure'], has: ['azure_ai/m', 'n'], waits: ['azure/m'], takes: ['azure/eu/m', 'azure/n'] },
+    "Azure's two prefixes": { provider: ['eu', 'azure'], has: ['azure_ai/m', 'n'], waits: ['azure/m'], takes: ['at_azure/m', 'azure/eu/m', 'azure/n'] },
+    "an own price in Azure's second row": { provider: ['eu', 'azure'], byHand: 'azure_ai/m', has: ['m'], waits: ['azure/m'], takes: [] },
     "Google's two rows": { provider: ['hub', 'openrouter'], has: ['m', 'n', 'openrouter/google/n'], waits: ['gemini/m', 'gemini/n'], takes: ['gemini/new'] },
     "OpenRouter's price that passes the vendor's": { provider: ['hub', 'openrouter'], has: ['v/m', 'openrouter/v/m'], waits: ['openrouter/v/m'], takes: [] },
     'OpenRouter without cap_hosts': { provider: ['hub', 'openrouter', '--set', 'cap_hosts=false'], has: ['m'], waits: [], takes: ['openrouter/openai/m'] },

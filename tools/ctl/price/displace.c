@@ -4,20 +4,19 @@
 #include "tools/ctl/price/displace.h"
 
 #include "proto/base/str.h"
-#include "proto/prices/row_names.h"
+#include "proto/prices/choice.h"
 #include "proto/provider/preset.h"
+#include "proto/routing_suffix.h"
 
 #include <stdio.h>
 
 struct target {
-    const char *provider, *kind, *upstream_model;
+    struct prices_target at;
     const char *route; /* a model or a prefix with `*`; NULL: the provider may get any model */
-    bool caps_hosts;
-    bool is_plain_host; /* `kind` is the name of that preset. */
     bool is_guess; /* The provider may not exist, so only names that are in use are protected. */
 };
 
-/* ---- the rows of one call, in the order of edge/mirror/price_row.c ---- */
+/* ---- the rows of one call ---- */
 
 /* The active catalogue with some rows added or replaced. */
 struct view {
@@ -25,70 +24,40 @@ struct view {
 };
 
 /* Each row may be NULL. */
-struct lookup {
-    const struct proto_price *price;
-    const struct proto_price *named;  /* the row of the client's name */
+struct call_rows {
+    const struct proto_price *price, *naming;
     const struct proto_price *vendor; /* At OpenRouter, budgets also count by this row. */
-    const char *known_as;             /* the name in reports; see edge/money/price.c */
+    const struct proto_price *resold; /* At Azure, this row may give the price instead. */
+    char known_as[PROTO_NAME_MAX + 1];
 };
 
-static const struct proto_price *find(struct view v, const char *name)
+static struct prices_found find(const void *view, const char *name)
 {
-    const struct proto_price *row = prices_find(v.changes, proto_str_of(name));
-    return row ? row : prices_find(v.active, proto_str_of(name));
+    const struct view *v = view;
+    const struct proto_price *row = prices_find(v->changes, proto_str_of(name));
+    if (!row)
+        row = prices_find(v->active, proto_str_of(name));
+    return prices_found_of(row);
 }
 
-static const struct proto_price *find_at(struct view v, const struct target *t, const char *model)
+/* A call whose name is too long is refused, so it has no rows. */
+static struct call_rows rows_of(const struct displace_search *s, const struct prices *changes,
+                                const struct prices_target *t, const char *model)
 {
-    char name[2 * PROTO_NAME_MAX + 2];
-    (void)snprintf(name, sizeof name, "%s/%s", t->provider, model);
-    const struct proto_price *row = find(v, name);
-    return row ? row : find(v, model);
-}
-
-static const struct proto_price *find_by_kind(struct view v, const char *kind, const char *model)
-{
-    const struct prices_row_names names = prices_names_by_kind(kind, model);
-    const struct proto_price *row = NULL;
-    for (unsigned i = 0; !row && i < names.n; i++)
-        row = find(v, names.e[i]);
-    return row;
-}
-
-static const struct proto_price *find_at_vendor(struct view v, const char *model)
-{
-    static const struct proto_price free_row;
-    const struct prices_row_names names = prices_names_at_vendor(model);
-    for (unsigned i = 0; i < names.n; i++) {
-        const struct proto_price *row = find(v, names.e[i]);
-        if (row && price_is_higher(row, &free_row))
-            return row;
-    }
-    return NULL;
-}
-
-/* Azure's exception is left out, because a call keeps its name there. */
-static struct lookup look_up(struct view v, const struct target *t, const char *model)
-{
-    const bool is_renamed = t->upstream_model[0] != '\0';
-    const char *sent = is_renamed ? t->upstream_model : model;
-    struct lookup found = {.price = find_at(v, t, sent), .named = find_at(v, t, model)};
-    if (!found.price)
-        found.price = found.named;
-    if (!found.price)
-        found.price = find_by_kind(v, t->kind, sent);
+    const struct view view = {s->active, changes};
+    const struct prices_lookup lookup = {.find = find, .catalogue = &view, .level = s->level};
+    const struct prices_choice choice = prices_choose(&lookup, t, model);
+    struct call_rows rows = {0};
+    if (!choice.price.row || !prices_choice_name(&choice, rows.known_as))
+        return rows;
+    rows.price = choice.price.row;
+    rows.naming = choice.naming.row;
+    rows.resold = prices_resold_row(&lookup, t, choice.price.model).row;
+    if (t->upstream_model[0] != '\0')
+        model = t->upstream_model;
     if (t->caps_hosts)
-        found.vendor = find_at_vendor(v, sent);
-    if (t->caps_hosts && found.price) {
-        const struct proto_price *listed = find_by_kind(v, t->kind, found.price->model.p);
-        if (listed && price_is_higher(listed, found.price))
-            found.price = listed;
-    }
-    const struct proto_price *naming = is_renamed || t->is_plain_host ? found.named : found.price;
-    found.known_as = naming ? naming->model.p : model;
-    if (!found.price)
-        found.price = found.vendor;
-    return found;
+        rows.vendor = prices_vendor_row(&lookup, model).row;
+    return rows;
 }
 
 /* ---- what the update does to one call ---- */
@@ -123,7 +92,7 @@ static bool hold_back(const struct displace_search *s, const struct proto_price 
     const struct proto_price *cause = cause_of(s, was, now);
     if (!can_wait(s, cause->model))
         return false;
-    const struct proto_price *updated = find((struct view){s->active, s->taken}, was->model.p);
+    const struct proto_price *updated = find(&(struct view){s->active, s->taken}, was->model.p).row;
     const struct displacement found = {
         .row = prices_find(s->catalogue, cause->model)->model, /* This text is not freed below. */
         .prices = prices_find(s->taken, cause->model),
@@ -144,17 +113,24 @@ static bool hold_back(const struct displace_search *s, const struct proto_price 
 /* This function and the following ones return whether a row was held back. */
 static bool check_call(const struct displace_search *s, const struct target *t, const char *model)
 {
-    const struct lookup was = look_up((struct view){s->active, s->accepted}, t, model);
+    const struct call_rows was = rows_of(s, s->accepted, &t->at, model);
     if (!was.price)
         return false;
-    const struct lookup now = look_up((struct view){s->active, s->taken}, t, model);
+    const struct call_rows now = rows_of(s, s->taken, &t->at, model);
     const bool moves = !is_same_row(was.price, now.price);
     if (moves && prices_has_row(s->by_hand, was.price))
         return hold_back(s, was.price, now.price);
+    if (was.resold && prices_has_row(s->by_hand, was.resold)) {
+        if (moves)
+            return hold_back(s, was.resold, now.price);
+        if (!is_same_row(was.resold, now.resold))
+            return hold_back(s, was.resold, now.resold);
+    }
     if (s->may_rename || (t->is_guess && !price_in_use(s->use, was.known_as)))
         return false;
-    if (t->upstream_model[0] != '\0' && strcmp(was.known_as, now.known_as) != 0)
-        return hold_back(s, was.named ? was.named : was.price, now.named);
+    if (strcmp(was.known_as, now.known_as) != 0 &&
+        hold_back(s, was.naming ? was.naming : was.price, now.naming))
+        return true;
     /* The first row of an upstream_model only corrects the price: the old row still names the call. */
     if (moves && !proto_str_is(was.price->model, now.known_as))
         return hold_back(s, was.price, now.price);
@@ -188,6 +164,20 @@ static bool gets_model(const struct displace_search *s, const struct target *t, 
     return true;
 }
 
+/* A call with a routing suffix depends on the rows of its base model, and may have another route. */
+static bool check_model(const struct displace_search *s, const struct target *t, const char *model)
+{
+    static const char *const suffixes[] = {PROTO_ROUTING_SUFFIXES};
+    bool held = gets_model(s, t, model) && check_call(s, t, model);
+    for (size_t i = 0; t->at.caps_hosts && i < sizeof suffixes / sizeof *suffixes; i++) {
+        char name[PROTO_NAME_MAX + 1];
+        if (snprintf(name, sizeof name, "%s%s", model, suffixes[i]) <= PROTO_NAME_MAX &&
+            gets_model(s, t, name))
+            held |= check_call(s, t, name);
+    }
+    return held;
+}
+
 /* Checks the names by which a client can reach this row. Among the vendors at OpenRouter, only
  * Google has two rows for one model. */
 static bool check_row(const struct displace_search *s, const struct target *t, struct proto_str row)
@@ -199,8 +189,7 @@ static bool check_row(const struct displace_search *s, const struct target *t, s
     const char *const models[] = {row.p, bare, at_google};
     bool held = false;
     for (size_t i = 0; i < sizeof models / sizeof *models; i++)
-        if (gets_model(s, t, models[i]))
-            held |= check_call(s, t, models[i]);
+        held |= check_model(s, t, models[i]);
     return held;
 }
 
@@ -214,7 +203,7 @@ static bool check_target(const struct displace_search *s, const struct target *t
         if (prices_without_option(row).n == row.n && can_wait(s, row))
             held |= check_row(s, t, row);
     }
-    if (t->upstream_model[0] == '\0')
+    if (t->at.upstream_model[0] == '\0')
         return held;
     /* The row of an upstream_model takes over all models of the route, with or without own rows. */
     held |= check_call(s, t, t->route);
@@ -226,11 +215,12 @@ static bool check_target(const struct displace_search *s, const struct target *t
 static struct target target_of_kind(const char *provider, const char *kind)
 {
     const struct provider_preset *preset = provider_preset_named(kind);
-    return (struct target){.provider = provider,
-                           .kind = kind,
-                           .upstream_model = "",
-                           .caps_hosts = preset && preset->caps_hosts,
-                           .is_plain_host = preset && provider_preset_is_plain(preset)};
+    return (struct target){.at = {.provider = provider,
+                                  .kind = kind,
+                                  .upstream_model = "",
+                                  .price_model = "",
+                                  .caps_hosts = preset && preset->caps_hosts,
+                                  .is_plain_host = preset && provider_preset_is_plain(preset)}};
 }
 
 static struct target target_at(const char *name, yyjson_mut_val *provider)
@@ -252,9 +242,9 @@ static bool check_route(const struct displace_search *s, yyjson_mut_val *route)
         yyjson_mut_val *provider = price_provider_named(s->providers, name);
         struct target t = target_at(name.p, provider);
         t.route = admin_text_of(route, "model").p;
-        t.upstream_model = admin_text_of(listed, "upstream_model").p;
+        t.at.upstream_model = admin_text_of(listed, "upstream_model").p;
         if (yyjson_mut_is_false(yyjson_mut_obj_get(provider, "cap_hosts")))
-            t.caps_hosts = false;
+            t.at.caps_hosts = false;
         held |= check_target(s, &t);
     }
     return held;

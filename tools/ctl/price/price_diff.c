@@ -5,6 +5,7 @@
 #include "tools/ctl/price/price.h"
 
 #include "proto/admin/price.h"
+#include "proto/prices/choice.h"
 #include "proto/text/printed.h"
 
 #include <stdio.h>
@@ -48,14 +49,7 @@ static const char *name_of(const struct pair *p)
 
 bool price_is_higher(const struct proto_price *row, const struct proto_price *old)
 {
-    static const uint32_t inputs[] = {0, INT32_MAX};
-    for (size_t i = 0; i < sizeof inputs / sizeof *inputs; i++)
-        for (unsigned unit = PROTO_UNIT_input; unit <= PROTO_UNIT_output; unit++) {
-            const int64_t price = prices_at(row, PROTO_CLASS_standard, unit, inputs[i]);
-            if (price > 0 && price > prices_at(old, PROTO_CLASS_standard, unit, inputs[i]))
-                return true;
-        }
-    return false;
+    return prices_cost_more(prices_found_of(row), prices_found_of(old));
 }
 
 struct price_counts price_count(const struct price_change *change)

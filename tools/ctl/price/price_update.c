@@ -6,12 +6,15 @@
 #include "tools/ctl/price/price.h"
 
 #include "proto/admin/price.h"
+#include "proto/base/str.h"
+#include "proto/prices/choice.h"
 #include "proto/prices/doubt.h"
 #include "proto/text/printed.h"
 #include "tools/ctl/price/displace.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define DEFAULT_URL                                                                                \
     "https://raw.githubusercontent.com/BerriAI/litellm/main/model_prices_and_context_window.json"
@@ -25,8 +28,9 @@ struct left {
     const char *model;
     const char *stays; /* the active row for its calls; NULL: there is none */
     bool by_hand;
-    bool displaces; /* It would take calls from the row that stays. */
-    bool is_higher; /* Its price is above that of the row that stays. */
+    bool displaces;    /* It would take calls from the row that stays. */
+    bool is_higher;    /* Its price is above that of the row that stays. */
+    bool has_stand_in; /* A stand-in (proto/prices/choice.h) has its price. */
     struct prices_doubt doubt;
 };
 
@@ -36,7 +40,8 @@ struct update {
     struct price_providers providers; /* empty for a new provider, which gets all its rows */
     struct prices catalogue, built_in;
     struct prices openrouter; /* OpenRouter's list, if its rows were added to the catalogue */
-    struct left *left;        /* has room for each row of the catalogue */
+    struct prices stand_ins;  /* the catalogue's rows azure/MODEL, named as their stand-ins */
+    struct left *left;        /* has room for each row of the catalogue, and each stand-in */
     uint32_t n_left;
     struct prices of_vendors; /* built-in rows with the prices of their vendors' waiting rows */
     int error;                /* of adding a row to of_vendors */
@@ -167,15 +172,39 @@ static bool keeps_max_output(const struct update *u, const struct proto_price *r
            doubt_of(u, row, old).kind == PRICES_OUTPUT_SHRINKS;
 }
 
+/* Returns the row of this name that the update could write, or NULL. */
+static const struct proto_price *offered(const struct update *u, struct proto_str model)
+{
+    const struct proto_price *row = prices_find(&u->catalogue, model);
+    if (row)
+        return row;
+    return prices_find(&u->stand_ins, model);
+}
+
 /* genai-prices has only the standard class, and often omits a price for cached or audio tokens. A
  * new row inherits those only if the catalogue prices it like the row that it stands in for. */
 static void keep_omitted(const struct update *u, struct proto_price *row,
                          const struct proto_price *old)
 {
-    const struct proto_price *successor = prices_find(&u->catalogue, old->model);
-    if (successor && prices_same_points(successor, prices_find(&u->catalogue, row->model)))
+    const struct proto_price *successor = offered(u, old->model);
+    if (successor && prices_same_points(successor, offered(u, row->model)))
         prices_keep_units(row, old);
     prices_keep_classes(row, old);
+}
+
+/* Azure often follows a vendor's price cut late. So a stand-in may fall to the general row's price
+ * in one step. */
+static struct prices_doubt doubt_in(const struct update *u, const struct prices *active,
+                                    const struct proto_price *row, const struct proto_price *old)
+{
+    const struct prices_doubt doubt = doubt_of(u, row, old);
+    const char *model = base_after(row->model.p, PRICES_STAND_IN);
+    if (!model || doubt.kind != PRICES_FALLS)
+        return doubt;
+    const struct proto_price *general = prices_find(active, proto_str_of(model));
+    if (!general || price_is_higher(general, row))
+        return doubt;
+    return doubt_of(u, row, general);
 }
 
 static int sort_row(struct update *u, const struct proto_price *given, const struct prices *active,
@@ -201,7 +230,7 @@ static int sort_row(struct update *u, const struct proto_price *given, const str
     if (!is_accepted(u, row.model)) {
         left.by_hand = old && prices_find(by_hand, old->model);
         if (!left.by_hand)
-            left.doubt = doubt_of(u, &row, old);
+            left.doubt = doubt_in(u, active, &row, old);
     }
     if (!left.by_hand && left.doubt.kind == PRICES_CREDIBLE)
         return prices_put(taken, &row);
@@ -216,8 +245,8 @@ static int sort_row(struct update *u, const struct proto_price *given, const str
 /* An edge would take a changed bare row for the operator's, and prefer it to Azure's own price. */
 static bool may_be_resold(const struct update *u, struct proto_str model)
 {
-    char name[sizeof "azure_ai/" + PROTO_NAME_MAX];
-    (void)snprintf(name, sizeof name, "azure_ai/%s", model.p);
+    char name[sizeof PRICES_FOUNDRY + PROTO_NAME_MAX];
+    (void)snprintf(name, sizeof name, PRICES_FOUNDRY "%s", model.p);
     if (!prices_find(&u->catalogue, proto_str_of(name)))
         return false;
     JSON_EACH (provider, u->providers.providers) {
@@ -268,7 +297,7 @@ static void on_displacement(void *arg, const struct displacement *found)
 }
 
 static int leave_displacing_rows(struct price_change *change, const struct prices *by_hand,
-                                 struct prices *taken)
+                                 uint32_t level, struct prices *taken)
 {
     struct update *u = change->ctx;
     struct prices accepted = {0};
@@ -285,6 +314,7 @@ static int leave_displacing_rows(struct price_change *change, const struct price
                                                      .taken = taken,
                                                      .accepted = &accepted,
                                                      .may_rename = accepts_all(u),
+                                                     .level = MAX(level, PROTO_LEVEL_PRICING),
                                                      .on_found = on_displacement,
                                                      .arg = change});
     if (!error)
@@ -295,6 +325,62 @@ static int leave_displacing_rows(struct price_change *change, const struct price
     prices_close(&accepted);
     return error;
 }
+
+/* ---- stand-ins for Azure's rows ---- */
+
+static int name_stand_ins(struct update *u)
+{
+    int error = 0;
+    for (uint32_t i = 0; !error && i < u->catalogue.n_rows; i++) {
+        struct proto_price row = u->catalogue.rows[i].price;
+        const char *model = base_after(row.model.p, PRICES_AZURE);
+        char name[PROTO_NAME_MAX + 1];
+        if (!model || snprintf(name, sizeof name, PRICES_STAND_IN "%s", model) > PROTO_NAME_MAX)
+            continue;
+        row.model = proto_str_of(name);
+        if (!prices_find(&u->catalogue, row.model))
+            error = prices_put(&u->stand_ins, &row);
+    }
+    return error;
+}
+
+/* Returns the row that `stand_in` is for, if that row waits only because it would rename calls. */
+static struct left *renaming_row_of(const struct update *u, struct proto_str stand_in)
+{
+    const size_t prefix = strlen(PRICES_STAND_IN);
+    const struct proto_str model = {stand_in.p + prefix, stand_in.n - (uint32_t)prefix};
+    for (struct left *left = u->left; left < u->left + u->n_left; left++) {
+        const char *other = base_after(left->model, PRICES_AZURE);
+        if (other && left->displaces && !left->by_hand && proto_str_is(model, other))
+            return left;
+    }
+    return NULL;
+}
+
+/* A stand-in has the same checks as any other row. Once it is active, every update maintains it. */
+static int sort_stand_ins(struct update *u, const struct prices *active,
+                          const struct prices *by_hand, struct prices *taken)
+{
+    int error = 0;
+    for (uint32_t i = 0; !error && i < u->stand_ins.n_rows; i++) {
+        const struct proto_price *row = &u->stand_ins.rows[i].price;
+        const struct proto_str plain = prices_without_option(row->model);
+        const struct proto_price *old = prices_find(active, plain);
+        struct left *waiting = renaming_row_of(u, plain);
+        if (!waiting && !old && !is_accepted(u, plain))
+            continue;
+        const uint32_t n_left = u->n_left;
+        error = sort_row(u, row, active, by_hand, taken);
+        if (!waiting || plain.n < row->model.n)
+            continue;
+        waiting->has_stand_in = u->n_left == n_left;
+        if (waiting->has_stand_in || (old && !price_is_higher(row, old)))
+            waiting->is_higher = false;
+    }
+    return error;
+}
+
+/* ---- the new version ---- */
 
 static int make_update(struct ctl *c, struct price_change *change)
 {
@@ -309,7 +395,9 @@ static int make_update(struct ctl *c, struct price_change *change)
     for (uint32_t i = 0; rv == CTL_OK && !error && i < u->catalogue.n_rows; i++)
         error = sort_row(u, &u->catalogue.rows[i].price, &change->old, &by_hand, &taken);
     if (!error)
-        error = leave_displacing_rows(change, &by_hand, &taken);
+        error = leave_displacing_rows(change, &by_hand, ledger_client_level(c->client), &taken);
+    if (!error)
+        error = sort_stand_ins(u, &change->old, &by_hand, &taken);
     if (!error)
         error = prices_merge(&change->next, &taken);
     /* A row MODEL@OPTION has followed its model. */
@@ -363,6 +451,11 @@ static void describe_held(const struct left *left, char text[REASON_MAX])
     else if (left->by_hand)
         (void)snprintf(text, REASON_MAX, "it%s would override your price of %s", price,
                        left->stays);
+    else if (left->has_stand_in)
+        (void)snprintf(text, REASON_MAX,
+                       "it would rename calls that use the row %s; " PRICES_STAND_IN
+                       "%s has its price",
+                       left->stays, left->model + strlen(PRICES_AZURE));
     else
         (void)snprintf(text, REASON_MAX, "it%s would rename calls that use the row %s", price,
                        left->stays);
@@ -476,7 +569,7 @@ static int check_accepted(struct ctl *c, const struct update *u)
 {
     const char *name;
     for (unsigned at = 0; (name = args_next(u->a, "accept", &at));)
-        if (!prices_find(&u->catalogue, proto_str_of(name)))
+        if (!offered(u, proto_str_of(name)))
             return ctl_fail(c, CTL_USAGE, "catalogue",
                             "--accept: the catalogue has no price for '%s'", name);
     return CTL_OK;
@@ -493,7 +586,7 @@ static int prepare(struct ctl *c, struct update *u, const char *from, struct pri
     if (rv != CTL_OK)
         return rv;
     u->from = from;
-    u->left = calloc(u->catalogue.n_rows + 1, sizeof *u->left);
+    u->left = calloc(u->catalogue.n_rows + u->stand_ins.n_rows + 1, sizeof *u->left);
     return u->left ? CTL_OK : ctl_fail(c, CTL_USAGE, "catalogue", "no memory");
 }
 
@@ -502,13 +595,16 @@ static void close_update(struct update *u)
     prices_close(&u->catalogue);
     prices_close(&u->built_in);
     prices_close(&u->openrouter);
+    prices_close(&u->stand_ins);
     free(u->left);
 }
 
 static int merge(struct ctl *c, struct update *u, const char *from)
 {
     struct price_change change;
-    int rv = check_accepted(c, u);
+    int rv = price_edited(c, name_stand_ins(u));
+    if (rv == CTL_OK)
+        rv = check_accepted(c, u);
     if (rv == CTL_OK)
         rv = prepare(c, u, from, &change);
     if (rv != CTL_OK)

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// The prices and names of models in installations that earlier releases have set up. A server on
+// loopback stands for the provider and for the public catalogue.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { dirname, join } from 'node:path';
+import test, { after } from 'node:test';
+import { program } from './lib/place.mjs';
+import { oldPrograms } from './lib/released.mjs';
+import { FREE_PORTS, Machine, PROVIDER_KEY } from './lib/set-up.mjs';
+import { until } from './lib/wait.mjs';
+
+const TODAY = dirname(program('holdfastctl'));
+const MINI = 'gpt-4o-mini';
+
+let map = {};
+const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+    const answer = { choices: [], usage: { prompt_tokens: 1000, completion_tokens: 100 } };
+    request.resume();
+    response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(request.url === '/map.json' ? map : answer));
+});
+await once(server.listen(0, '127.0.0.1'), 'listening');
+after(() => server.close().closeAllConnections());
+const SITE = `http://127.0.0.1:${server.address().port}`;
+
+async function setUp(release, provider) {
+    const m = new Machine({ after }, SITE, { HOLDFAST_PRICES_URL: `${SITE}/map.json` });
+    await m.install(oldPrograms(release));
+    writeFileSync(join(m.home, 'key'), PROVIDER_KEY);
+    m.access = ['--base-url', `${SITE}/v1`, '--key-file', join(m.home, 'key')];
+    await m.setup(...FREE_PORTS, '--provider', provider, ...m.access, '--budget', '1000');
+    await m.run();
+    return m;
+}
+
+async function upgrade(m) {
+    await m.install(TODAY);
+    await m.run();
+}
+
+const azure = await setUp('10d0dfa8', 'azure');
+const openrouter = await setUp('38e9f2d8', 'openrouter');
+
+/** `inputs` has dollars per million input tokens. Output costs four times as much. */
+function update(inputs, ...more) {
+    map = Object.fromEntries(Object.entries(inputs).map(([model, input]) =>
+        [model, { mode: 'chat', input_cost_per_token: `${input}e-6`, output_cost_per_token: `${(input * 4).toFixed(2)}e-6` }]));
+    return azure.ctl('price', 'update', '--yes', ...more);
+}
+
+/** Returns the input price at which a call is charged. An edge reads the newest prices before it lists the providers. */
+async function chargedFor(model) {
+    await azure.ctl('provider', 'list');
+    const answer = await azure.call(model, { max_tokens: 100 });
+    assert.equal(answer.status, 200, await answer.text());
+    return Number((Number(answer.headers.get('x-holdfast-request-cost')) / 0.0014).toFixed(4));
+}
+
+const isWaiting = async () => (await azure.ctl('status')).attention.some(({ kind }) => kind === 'low_price');
+
+test("price update charges Azure's higher price that 0.23.0 has held back, and keeps the model's name", async () => {
+    const org = ['--org', azure.stands.org];
+    const prices = { [MINI]: 0.15, [`azure/${MINI}`]: 0.5 };
+    await update(prices);
+    assert.equal(await chargedFor(MINI), 0.15);
+    await until('the notice', isWaiting);
+
+    await upgrade(azure);
+    const { changes, held_back: [held] } = await update(prices);
+    assert.deepEqual(changes.map(({ model }) => model), [`at_azure/${MINI}`]);
+    assert.match(held.reason, /^it would rename .*; at_azure\/gpt-4o-mini has its price$/);
+    await until('the notice to end', async () => !await isWaiting());
+    assert.deepEqual((await update(prices)).changes, []);
+
+    azure.key = (await azure.ctl('key', 'create', ...org, '--models', `${MINI},own,foundry,azure_ai/foundry,relayed`)).api_key;
+    assert.deepEqual(await Promise.all(Array.from({ length: 20 }, () => chargedFor(MINI))), Array(20).fill(0.5));
+    await until('all calls under one name', async () => (await azure.ctl('usage', ...org, '--model', MINI)).usage[0].calls === 21);
+});
+
+test("price update keeps Azure's price current when it or the vendor's price rises or falls", async () => {
+    for (const [general, atAzure] of [[0.15, 0.7], [0.15, 0.4], [0.1, 0.4], [0.1, 0.1], [0.25, 0.3]]) {
+        await update({ [MINI]: general, [`azure/${MINI}`]: atAzure });
+        assert.equal(await chargedFor(MINI), atAzure, `beside ${general}`);
+    }
+});
+
+test('price update holds a doubtful price of Azure back, until --accept names the stand-in', async () => {
+    const prices = { [`azure/${MINI}`]: 4 };
+    await update(prices);
+    assert.equal(await chargedFor(MINI), 0.3);
+    await update(prices, '--accept', `at_azure/${MINI}`);
+    assert.equal(await chargedFor(MINI), 4);
+});
+
+test("a manual price comes before Azure's price, whichever was there first", async () => {
+    await azure.ctl('price', 'set', `at_azure/${MINI}`, '--input', '2', '--output', '8');
+    await azure.ctl('price', 'set', 'own', '--input', '0.1', '--output', '0.4');
+    const prices = { [`azure/${MINI}`]: 1, 'azure/own': 0.5 };
+    assert.deepEqual((await update(prices, '--accept-all')).changes, []);
+    assert.deepEqual([await chargedFor(MINI), await chargedFor('own')], [2, 0.1]);
+    await azure.ctl('price', 'set', MINI, '--input', '0.2', '--output', '0.8');
+    await update(prices);
+    assert.equal(await chargedFor(MINI), 0.2);
+});
+
+test("Azure's higher price reaches a model with only a Foundry row, and a relay that is named azure", async () => {
+    await update({ 'azure_ai/foundry': 1, relayed: 1 });
+    await update({ 'azure_ai/foundry': 1, 'azure/foundry': 2, 'azure/relayed': 3 });
+    assert.equal(await chargedFor('foundry'), 2);
+    await azure.ctl('provider', 'set', 'azure', '--set', 'kind=other');
+    assert.equal(await chargedFor('relayed'), 3);
+});
+
+test('usage --model finds the calls of a routing suffix from before and after the level renamed it', async () => {
+    const [m, model] = [openrouter, 'openai/gpt-4o:nitro'];
+    const usageOf = (...filter) => m.ctl('usage', '--org', m.stands.org, ...filter);
+    async function call(name) {
+        await m.ctl('provider', 'list');
+        assert.equal((await m.call(name, { max_tokens: 100 })).status, 200);
+    }
+    for (const row of [model, 'openrouter/openai/gpt-4o']) {
+        await m.ctl('price', 'set', row, '--input', '3', '--output', '8');
+    }
+    await call(model);
+    await upgrade(m);
+    await m.ctl('cluster', 'upgrade');
+    await call(model);
+    await call('openai/gpt-4o');
+    await until('three names', async () => (await usageOf('--by', 'model')).usage.length === 3);
+    for (const [name, calls] of [[model, 2], [`openrouter/${model}`, 2], ['openrouter/openai/gpt-4o', 1], ['gpt-4o:nitro', 0]]) {
+        assert.equal((await usageOf('--model', name)).usage[0].calls, calls, name);
+    }
+});
