@@ -135,15 +135,16 @@ static int64_t pace_of(int64_t tokens, uint64_t ms)
     return (tokens * 1000 + (int64_t)ms - 1) / (int64_t)ms;
 }
 
-/* Some providers show the model's thinking, others report it only. If all tokens could be in the
- * text, with two bytes or more each, they are taken to be: a model may think in its answer's text.
- * But marked thinking that is too short for its tokens is a summary, and counts like the answer. */
+/* Returns the tokens of the text. Reported reasoning is in it only if the text is long enough, and
+ * either marks its thinking or has more words than the answer has tokens. Marked thinking that is
+ * too short for its tokens is a summary, and counts like the answer. */
 static int64_t shown_of(const struct edge_profile_answer *a)
 {
     const int64_t answer = MAX(a->tokens - a->hidden, 0);
     const int64_t answer_bytes = a->text_bytes - a->thought_bytes;
+    const bool has_thinking = a->thought_bytes > 0 || a->words > answer;
     const bool is_summary = a->thought_bytes > 0 && a->hidden > a->thought_bytes / 2;
-    if (a->tokens > a->text_bytes / 2)
+    if (!has_thinking || a->tokens > a->text_bytes / 2)
         return answer;
     if (is_summary && answer_bytes > 0)
         return (int64_t)((__int128)answer * a->text_bytes / answer_bytes);

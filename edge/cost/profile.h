@@ -89,8 +89,9 @@ struct edge_profile_answer {
     int64_t tokens;        /* of output, with those that were not shown */
     int64_t hidden;        /* of those */
     int64_t text_bytes;    /* generated text and tool arguments */
-    int64_t burst_bytes;   /* The part of them that came first, and at once. It shows no pace. */
-    int64_t thought_bytes; /* The part of them that was marked as thinking, or as its summary. */
+    int64_t words;         /* The words of that text. Each has at least one token. */
+    int64_t burst_bytes;   /* The bytes that came first, and at once. They show no pace. */
+    int64_t thought_bytes; /* The bytes that were marked as thinking, or as its summary. */
     uint64_t ms;           /* from sending the request to the end of the answer */
     uint64_t text_ms;      /* from the first text to the last; 0: it came at once */
     uint64_t silent_ms;    /* without text, for so long that the model may have worked unseen */

@@ -27,6 +27,7 @@ static int64_t learn_report(const struct edge_try *t, const struct edge_answer *
             units->n[PROTO_UNIT_output] + units->n[PROTO_UNIT_reasoning] - u->beside.completion,
         .hidden = units->n[PROTO_UNIT_reasoning],
         .text_bytes = a->meter->text_bytes,
+        .words = a->meter->words,
         .burst_bytes = MIN(o->burst_bytes, a->meter->text_bytes),
         .thought_bytes = a->meter->thought_bytes,
         .ms = a->until_ms - o->sent_ms,

@@ -3,11 +3,13 @@
  * given, so nothing waits.
  */
 #include "edge/cost/output.h"
+#include "edge/dialect/usage.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -53,7 +55,7 @@ static void F61_thinking_does_not_spoil_the_ratio(void **state)
     struct edge_profile shown = {0}, hidden = {0};
     learn(&shown, PROFILE_REPORTS,
           (struct edge_profile_answer){
-              .tokens = 1100, .hidden = 1000, .text_bytes = 4400, .ms = 9000});
+              .tokens = 1100, .hidden = 1000, .text_bytes = 4400, .words = 800, .ms = 9000});
     learn(&hidden, PROFILE_REPORTS,
           (struct edge_profile_answer){
               .tokens = 2100, .hidden = 1100, .text_bytes = 4000, .ms = 9000});
@@ -76,8 +78,57 @@ static void F95_a_summary_does_not_pass_for_all_the_thinking(void **state)
     learn(&dense, PROFILE_REPORTS, answer);
     assert_in_range(edge_profile_tokens_at_most(&dense, 3000, 3000), 1000, 1300);
     answer.thought_bytes = 0;
+    answer.words = 600;
     learn(&unmarked, PROFILE_REPORTS, answer);
     assert_in_range(edge_profile_tokens_at_most(&unmarked, 3000, 3000), 1000, 1300);
+}
+
+/* The model writes 60 tokens a second. All its tokens would fit in half of the text's bytes. */
+static void short_reported_reasoning_inflates_neither_ratio_nor_pace(void **state)
+{
+    (void)state;
+    struct edge_profile without = {0}, with = {0};
+    struct edge_profile_answer answer = {
+        .tokens = 300, .text_bytes = 1400, .words = 240, .ms = 5000, .text_ms = 5000};
+    learn(&without, PROFILE_REPORTS, answer);
+    answer.hidden = 300;
+    answer.tokens = 600;
+    answer.ms = 10000;
+    learn(&with, PROFILE_REPORTS, answer);
+    assert_int_equal(edge_profile_pace(&with, anybody), 60);
+    assert_int_equal(edge_profile_tokens_at_most(&with, 4000, 4000),
+                     edge_profile_tokens_at_most(&without, 4000, 4000));
+}
+
+static void meter_repeated(struct edge_meter *meter, const char *text, unsigned times)
+{
+    while (times-- > 0)
+        edge_meter_text(meter, text, strlen(text));
+}
+
+/* Code has few words, so such thinking can pass for hidden reasoning. The counts are o200k_base's. */
+static void an_estimate_covers_unmarked_thinking_that_contains_code(void **state)
+{
+    (void)state;
+    enum { CODE_TOKENS = 28, SENTENCE_TOKENS = 13, SENTENCES = 100 };
+    static const char code[] = "for(int i=0;i<n;i++){\n    if(rows[i].total>limit)\n"
+                               "        return mergeRows(rows,i,limit);\n}\n";
+    static const char sentence[] = " The loop stops at the first row that is over the limit.";
+    for (unsigned loops = 10; loops <= 80; loops *= 2) {
+        struct edge_profile p = {0};
+        struct edge_meter meter = {0};
+        struct edge_output o;
+        meter_repeated(&meter, code, loops);
+        meter_repeated(&meter, sentence, SENTENCES);
+        const int64_t thinking = (int64_t)loops * CODE_TOKENS;
+        const struct edge_profile_answer answer = {
+            .tokens = thinking + (int64_t)SENTENCES * SENTENCE_TOKENS, .hidden = thinking,
+            .text_bytes = meter.text_bytes, .words = meter.words, .ms = 30000};
+        learn(&p, PROFILE_REPORTS, answer);
+        edge_output_begin(&o, &p, anybody, 1000);
+        edge_output_meter(&o, &meter, 1000);
+        assert_in_range(edge_output_tokens(&o, 1000), answer.tokens, 2 * answer.tokens);
+    }
 }
 
 static void F53_the_usual_length_covers_95_of_100(void **state)
@@ -386,6 +437,8 @@ int main(void)
         cmocka_unit_test(F61_a_short_answer_does_not_spoil_the_ratio),
         cmocka_unit_test(F61_thinking_does_not_spoil_the_ratio),
         cmocka_unit_test(F95_a_summary_does_not_pass_for_all_the_thinking),
+        cmocka_unit_test(short_reported_reasoning_inflates_neither_ratio_nor_pace),
+        cmocka_unit_test(an_estimate_covers_unmarked_thinking_that_contains_code),
         cmocka_unit_test(F53_the_usual_length_covers_95_of_100),
         cmocka_unit_test(F61_unseen_output_counts_by_its_time),
         cmocka_unit_test(F61_unseen_output_is_as_fast_as_the_text_that_follows),
