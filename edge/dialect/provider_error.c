@@ -35,6 +35,7 @@ static bool names_overload(yyjson_val *object, int status)
         "server_is_overloaded",
         "service_unavailable_error",
         "slow_down",
+        "flex_unavailable",
         "too_many_requests", /* Azure */
         "no_capacity",
         "RESOURCE_EXHAUSTED", /* Google */

@@ -9,7 +9,8 @@
 /* Returns whether an error's body is JSON in a format that providers use. */
 bool edge_error_has_providers_format(struct proto_str text);
 /* Returns whether an error's body or event, of any API, reports an overload or a rate limit. `status`
- * is the response's. The message is ignored, because it can quote the request. */
+ * is the response's. The message can quote the request, so it counts only in Gemini's Interactions
+ * API, whose overload has no code of its own. */
 bool edge_error_is_overload(int status, struct proto_str text);
 
 #endif

@@ -116,6 +116,7 @@ struct edge_meter {
     bool billed_error;   /* ... or the provider bills such an error; `generated` is then set, too */
     bool own_fault;      /* A stream's error says that the provider is at fault, not the request. */
     bool overloaded;     /* The error reports an overload or a rate limit. */
+    bool blames_request; /* The error has, or stands for, a 4xx status other than 408. */
     bool output_began;   /* A block, item or part of the output has begun, even without text. */
     bool by_program;     /* the model's program has called a tool, so the model may not have run */
     bool stored;         /* the last event, or the answer, is a JSON object of a stored response */

@@ -24,6 +24,7 @@
 #include "edge/money/error.h"
 #include "edge/target/cause.h"
 #include "edge/target/errors.h"
+#include "edge/translate/failure.h"
 #include "proto/base/log.h"
 #include "proto/base/shell.h"
 #include "proto/base/web_page.h"
@@ -38,6 +39,13 @@ enum {
     WAIT_BYTES = 1 << 20, /* a stream that has shown nothing is passed on after so many bytes */
 };
 
+static void classify_error(struct edge_exchange *x, struct proto_str text)
+{
+    const int status = failure_status(x->reply.status, text);
+    x->reply.meter.blames_request = status / 100 == 4 && status != 408;
+    x->reply.meter.overloaded = edge_error_is_overload(x->reply.status, text);
+}
+
 /* Returns whether the provider bills the try for an error, which this answer or event may be. */
 static bool meter_error(struct edge_exchange *x, struct proto_str text)
 {
@@ -47,7 +55,7 @@ static bool meter_error(struct edge_exchange *x, struct proto_str text)
     if (x->reply.delay_ms == 0) /* A translation will drop that part of the error. */
         x->reply.delay_ms = edge_retry_delay_ms(text.p, text.n);
     if (x->reply.mode != RELAY_STREAM) /* In a stream, only the first error counts. */
-        meter->overloaded = edge_error_is_overload(x->reply.status, text);
+        classify_error(x, text);
     if (edge_kind_bills_error(x->request.route->provider->kind, x->reply.status, text))
         meter->failed = meter->generated = meter->billed_error = true;
     return meter->billed_error;
@@ -505,9 +513,10 @@ static bool meter_event(void *arg, const char *data, size_t n)
     if (!hidden)
         x->reply.unjudged_before = x->reply.sse.unjudged;
     uint64_t now_ms = uv_now(x->ctx->loop);
-    if (x->reply.meter.failed && !had_failed) {
+    if (!had_failed) /* A translator may yet find an error in this event. */
         note_error_time(x);
-        x->reply.meter.overloaded = edge_error_is_overload(x->reply.status, text);
+    if (x->reply.meter.failed && !had_failed) {
+        classify_error(x, text);
         x->reply.end_has_report = false;
     }
     if (x->reply.meter.usage.reports != reports) {

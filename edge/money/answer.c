@@ -70,19 +70,35 @@ static bool reports_output(const struct edge_meter *meter)
     return usage->searches + usage->maps > 0 || (edge_units_output(&units) > 0 && !meter->opens);
 }
 
-bool edge_answer_is_overload(const struct edge_answer *a)
+/* These rules are the same for a status, an event and a body with status 200. */
+static bool is_early_refusal(const struct edge_answer *a)
 {
     const struct edge_meter *meter = a->meter;
-    if (!meter->overloaded || a->error_after_ms >= EDGE_LATE_ERROR_MS ||
-        edge_status_is_timeout(a->status))
+    if ((!a->is_error && !meter->failed) || a->error_after_ms >= EDGE_LATE_ERROR_MS)
         return false;
-    return !meter->output_began && !shows_output(meter) && !reports_output(meter);
+    if (meter->output_began || meter->text_bytes > 0 || reports_output(meter))
+        return false;
+    const bool is_overload = meter->overloaded && !edge_status_is_timeout(a->status);
+    return a->error_after_ms < EDGE_EARLY_ERROR_MS || meter->blames_request || is_overload;
+}
+
+bool edge_answer_is_unbilled_refusal(const struct edge_answer *a)
+{
+    return is_early_refusal(a) && !a->meter->generated;
+}
+
+bool edge_answer_is_refusal(const struct edge_answer *a)
+{
+    const bool blames_request = a->status / 100 == 4 && a->status != 408;
+    if (a->is_error && (blames_request || a->error_after_ms < EDGE_EARLY_ERROR_MS))
+        return true;
+    return is_early_refusal(a) && (!a->meter->generated || a->meter->billed_error);
 }
 
 static bool zeros_are_true(const struct edge_try *t, const struct edge_answer *a)
 {
     const bool failed = a->meter->failed || a->is_error;
-    if (edge_answer_is_overload(a))
+    if (edge_answer_is_unbilled_refusal(a))
         return true;
     if (!a->whole || !a->meter->usage.seen)
         return false;
@@ -120,7 +136,7 @@ bool edge_answer_lacks_output(const struct edge_try *t, const struct edge_answer
                               const struct proto_units *units)
 {
     const struct edge_usage *usage = &a->meter->usage;
-    if (edge_answer_is_overload(a))
+    if (edge_answer_is_unbilled_refusal(a))
         return false;
     if (!a->whole || !usage->seen || (t->strict_ceiling && !has_final_report(a)))
         return true;

@@ -42,9 +42,11 @@ static inline bool edge_status_is_timeout(int status)
     return status == 408 || status == 504 || status == 524;
 }
 
-/* Returns whether the provider has reported an overload or a rate limit within EDGE_LATE_ERROR_MS, and
- * before any output. The usage that it has reported until then is final. */
-bool edge_answer_is_overload(const struct edge_answer *a);
+/* Returns whether the answer is a refusal, as error.h defines it. */
+bool edge_answer_is_refusal(const struct edge_answer *a);
+/* Returns whether it is a refusal within EDGE_LATE_ERROR_MS and before any output, and is not known to
+ * be billed. The usage that the provider has reported until then is final. */
+bool edge_answer_is_unbilled_refusal(const struct edge_answer *a);
 
 /* Return whether a charge has to estimate that side. `units` are those of the report. */
 bool edge_answer_lacks_input(const struct edge_try *t, const struct edge_answer *a,

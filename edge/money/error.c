@@ -1,13 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/money/error.h"
 
-bool edge_answer_is_refusal(const struct edge_answer *a)
-{
-    const bool blames_request = a->status / 100 == 4 && a->status != 408;
-    const bool is_early = a->error_after_ms < EDGE_EARLY_ERROR_MS;
-    return (a->is_error && (blames_request || is_early)) || edge_answer_is_overload(a);
-}
-
 /* A relay that has no report of its provider may send zeros in its place. */
 static bool shows_cost(const struct edge_meter *meter)
 {
@@ -50,7 +43,7 @@ bool edge_answer_is_charged(const struct edge_answer *a, bool error_is_billed)
 {
     if (edge_end_is_doubtful_error(a->end))
         return true;
-    if (edge_answer_is_overload(a))
+    if (edge_answer_is_unbilled_refusal(a))
         return shows_cost(a->meter);
     if (a->is_error)
         return error_is_billed;

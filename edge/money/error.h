@@ -3,9 +3,10 @@
  * bill certain errors. These rules are for all other errors. The shape of an error cannot
  * tell who has sent it, so they go by its status, its code and its time.
  *
- * Under the strict ceiling, only a refusal is free: a 4xx other than 408, an error status within
- * EDGE_EARLY_ERROR_MS, or an overload (edge_answer_is_overload). Any other error pays the hold
- * (charge.h).
+ * Under the strict ceiling, only a refusal is free, and any other error pays the hold (charge.h).
+ * Within EDGE_LATE_ERROR_MS and before any output, a status, an event and a body with status 200 are
+ * judged alike. The error is a refusal if it comes within EDGE_EARLY_ERROR_MS, blames the request, or
+ * reports an overload. A 4xx status other than 408 is a refusal at any time.
  *
  * Under the standard ceiling, an error costs only its text until EDGE_LATE_ERROR_MS. After that time:
  *
@@ -28,8 +29,6 @@ struct edge_error_body {
     int status; /* A failed response with status 200 names this status, or it is 0. */
 };
 
-/* Returns whether the answer is a refusal, as the strict ceiling defines it. */
-bool edge_answer_is_refusal(const struct edge_answer *a);
 /* Returns how an error has ended the try: EDGE_PROVIDER_GIVEN_UP or EDGE_PROVIDER_FAILED. Returns
  * EDGE_PROVIDER_OWN_END if the answer has no error, if the error is free, or if it shows its cost. */
 enum edge_provider_end edge_error_end(const struct edge_try *t, const struct edge_answer *a,

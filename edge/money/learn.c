@@ -140,7 +140,7 @@ struct edge_findings edge_learn(const struct edge_try *t, const struct edge_answ
     struct proto_units units;
     const bool bounded = t->call->unbounded == NULL;
     edge_usage_units(&a->meter->usage, &units);
-    if (bounded && !a->is_error && !edge_answer_is_overload(a)) {
+    if (bounded && !a->is_error && !edge_answer_is_unbilled_refusal(a)) {
         const bool reported =
             !edge_answer_lacks_input(t, a, &units) && !edge_answer_lacks_output(t, a, &units);
         const int64_t tokens = reported ? learn_report(t, a, &units, &found)

@@ -288,7 +288,7 @@ static void add_grounding(struct bill *b)
     const struct edge_usage *u = b->usage;
     const bool lacks_end = !b->answer->whole || b->answer->meter->failed;
     const bool untold =
-        u->searches + u->maps == 0 && lacks_end && !edge_answer_is_overload(b->answer);
+        u->searches + u->maps == 0 && lacks_end && !edge_answer_is_unbilled_refusal(b->answer);
     const int64_t guessed =
         untold ? MIN(call->parts.queries, call->hosted_calls * call->choices) : 0;
     if (call->parts.by_search)

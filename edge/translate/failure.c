@@ -90,3 +90,16 @@ bool failure_read(struct failure *f, yyjson_val *root, int status, struct proto_
     failure_complete(f, status, json);
     return true;
 }
+
+int failure_status(int status, struct proto_str json)
+{
+    if (status >= 300)
+        return status;
+    struct failure f = {.status = 502};
+    yyjson_doc *doc = edge_json_read_answer(json.p, json.n);
+    yyjson_val *root = yyjson_doc_get_root(doc);
+    if (!failure_read(&f, yyjson_obj_get(root, "response"), status, json))
+        (void)failure_read(&f, root, status, json);
+    yyjson_doc_free(doc);
+    return f.status;
+}

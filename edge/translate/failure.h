@@ -20,6 +20,8 @@ struct failure {
 bool failure_read(struct failure *f, yyjson_val *root, int status, struct proto_str json);
 /* The same for an error of messages or responses in an odd shape, which lacks their field `type`. */
 bool failure_read_untyped(struct failure *f, yyjson_val *root, int status);
+/* Returns the status that an error's body or event stands for. `status` is the response's. */
+int failure_status(int status, struct proto_str json);
 /* Returns whether an error with this code, which may be NULL, is the fault of the request. */
 bool failure_blames_request(yyjson_val *code);
 /* Derives the status, the code and `too_long` from the other fields. */

@@ -15,6 +15,8 @@ const isExact = ({ charge, bill }) => charge.toFixed(6) === bill.toFixed(6);
 const TIMED_OUT = { type: 'error', error: { message: 'Request timed out.' } };
 const failed = (usage) => ({ type: 'response.failed', response: { status: 'failed', error: { code: 'timeout', message: 'Timed out.' }, usage } });
 const OVERLOADED = { type: 'error', error: { type: 'service_unavailable_error', code: 'server_is_overloaded' } };
+const TOO_LONG = { code: 'context_length_exceeded', message: 'The input is too long.' };
+const refusingEvent = (atS, data) => ({ bound: 4000, tokens: 4000, atS, end: { ...ENDS.event(data), billed: 'nothing' } });
 const whole = { stream: false, bound: 4000, tokens: 4000 };
 const LATE = {
     'a 408 after 33 seconds': { ...whole, atS: 33, end: ENDS.status(408, 'all') },
@@ -22,6 +24,7 @@ const LATE = {
     'an error event after 32 seconds': { bound: 4000, tokens: 4000, atS: 32, end: ENDS.event(TIMED_OUT) },
     'response.failed after 33 seconds': { bound: 4000, tokens: 4000, atS: 33, end: ENDS.event(failed(null)) },
     'response.failed with a report of zeros': { bound: 4000, tokens: 4000, atS: 33, end: ENDS.event(failed({ input_tokens: 0, output_tokens: 0 })) },
+    'a full context after 31 seconds': { bound: 4000, tokens: 4000, atS: 31, end: ENDS.event({ type: 'error', ...TOO_LONG }) },
     'an overload event after 31 seconds': { bound: 4000, tokens: 4000, atS: 31, end: ENDS.event(OVERLOADED) },
 };
 const EARLY = {
@@ -29,13 +32,19 @@ const EARLY = {
     "a proxy's 503 that repeats its status": { ...whole, atS: 6, end: ENDS.status(503, 'all', { status: 503, error: 'Service Unavailable' }) },
     'a 504 after 29 seconds': { ...whole, atS: 29, end: ENDS.status(504, 'all') },
     "the provider's own 500 after 33 seconds": { ...whole, atS: 33, end: ENDS.status(500, 'made') },
-    'an error event after 1 second': { bound: 4000, tokens: 4000, atS: 1, end: ENDS.event(TIMED_OUT) },
+    'an error event after 6 seconds': { bound: 4000, tokens: 4000, atS: 6, end: ENDS.event(TIMED_OUT) },
+    'an event whose message names a rate limit': { bound: 4000, tokens: 4000, atS: 6, end: ENDS.event({ type: 'error', error: { message: 'rate_limit_exceeded' } }) },
 };
 const REFUSALS = {
     'a 529 after 6 seconds': { ...whole, atS: 6, end: ENDS.status(529, 'nothing') },
     "the provider's own 503 after 6 seconds": { ...whole, atS: 6, end: ENDS.status(503, 'nothing') },
     'a 503 whose type names an overload': { ...whole, atS: 6, end: ENDS.status(503, 'nothing', { error: 'Busy.', error_type: 'overloaded' }) },
-    'an overload event after 25 seconds': { bound: 4000, tokens: 4000, atS: 25, end: { ...ENDS.event(OVERLOADED), billed: 'nothing' } },
+    'an overload event after 25 seconds': refusingEvent(25, OVERLOADED),
+    'flex_unavailable after 6 seconds': refusingEvent(6, { type: 'error', error: { code: 'flex_unavailable' } }),
+    'a full context as an error event after 6 seconds': refusingEvent(6, { type: 'error', ...TOO_LONG }),
+    'a full context as response.failed after 6 seconds': refusingEvent(6, { type: 'response.failed', response: { status: 'failed', error: TOO_LONG } }),
+    'a 400 in a body with status 200 after 6 seconds': { ...whole, atS: 6, end: ENDS.status(200, 'nothing', { error: { code: 400, message: 'No.' } }) },
+    'an error event after 1 second': refusingEvent(1, TIMED_OUT),
     'a 503 after 4 seconds': { ...whole, atS: 4, end: ENDS.status(503, 'nothing') },
     'a 400 after 33 seconds': { ...whole, atS: 33, end: ENDS.status(400, 'nothing') },
 };
@@ -114,6 +123,13 @@ describe('the strict ceiling', () => {
 
     Object.entries({ ...LATE, ...EARLY }).forEach(([name, turn]) => testBudgetStops(name, turn));
     Object.entries(REFUSALS).forEach(([name, turn]) => testIsFree(name, turn));
+
+    test('an error after 6 seconds pays the hold, even if only the translation recognises it', async (t) => {
+        const end = { billed: 'all', send: (response) => response.end('data: {"error":{"message":"Failed."}}\n\n') };
+        const turn = { bound: 4000, tokens: 4000, atS: 6, end, fields: { model: 'claude-opus-5-6' } };
+        const { charge, bill } = show(t, await (await site.conversation(short)).turn(turn));
+        assert.ok(bill > 0 && charge >= bill);
+    });
 
     test('a break gets no cache discount', (t) => missAndBreak(t));
 

@@ -77,6 +77,7 @@ void answer_take_error(struct call *c)
     a->is_error = w->status != 200;
     a->error_after_ms = world.now_ms - w->sent_ms;
     c->meter.overloaded = w->is_overload;
+    c->meter.blames_request = w->blames_request;
     c->meter.failed = !a->is_error;
     a->end_has_report = w->has_zeros && !c->meter.usage.seen;
     c->meter.usage.seen |= w->has_zeros;

@@ -58,6 +58,8 @@ enum mutant {
     STRICT_ESTIMATE,
     STRICT_PIECE,
     STRICT_PAID_OVERLOAD,
+    STRICT_PAID_REJECTION,
+    STRICT_PAID_EARLY_EVENT,
     STRICT_FREE_THINKING,
     VAIN_WAIT,
     NO_RAISE,
@@ -109,6 +111,9 @@ const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [STRICT_ESTIMATE] = {"strict_estimate", "strict: a try without a report is estimated", 1000},
     [STRICT_PIECE] = {"strict_piece", "strict: a stream's hold starts small", 1000},
     [STRICT_PAID_OVERLOAD] = {"strict_paid_overload", "strict: an overload pays its hold", 2000},
+    [STRICT_PAID_REJECTION] = {"strict_paid_rejection", "strict: a 400 event pays its hold", 20000},
+    [STRICT_PAID_EARLY_EVENT] = {"strict_paid_early_event", "strict: an early event pays its hold",
+                                 2000},
     [STRICT_FREE_THINKING] = {"strict_free_thinking", "strict: begun thinking is no output", 8000},
     [VAIN_WAIT] = {"vain_wait", "strict: a wait for open holds lowers no bound", 1000},
     [NO_RAISE] = {"no_raise", "strict: a stream keeps the default bound", 2000},
@@ -301,6 +306,11 @@ WRAP(enum edge_provider_end, edge_error_end, const struct edge_try *t, const str
     struct edge_meter *meter = (struct edge_meter *)a->meter; /* The charge must see this, too. */
     if (chosen == STRICT_PAID_OVERLOAD)
         meter->overloaded = false;
+    if (chosen == STRICT_PAID_REJECTION)
+        meter->blames_request = false;
+    if (chosen == STRICT_PAID_EARLY_EVENT && !a->is_error &&
+        a->error_after_ms < EDGE_EARLY_ERROR_MS)
+        ((struct edge_answer *)a)->error_after_ms = EDGE_EARLY_ERROR_MS;
     if (chosen == STRICT_FREE_THINKING)
         meter->output_began = false;
     if (chosen == SHAPED_TIMEOUT && a->is_error && body.has_providers_format)

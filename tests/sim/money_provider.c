@@ -11,7 +11,7 @@ enum {
     NOTICE_MS = 1500, /* It notices a closed connection after this time. */
     PROXY_MS = 32000, /* A proxy in front of it gives up after this time without a head. */
     HANG_MS = 120000,
-    REFUSAL_MS = 5000, /* An error's status within this time is a refusal. */
+    REFUSAL_MS = 5000, /* An error before any output and within this time is a refusal. */
     LATE_MS = 30000,   /* The standard ceiling charges some errors after this time. */
     SUMMARY_MS = 1000, /* A summary of the thinking comes in one piece for this time, */
     SUMMARY_PART = 5,  /* ... and has this part of its tokens. */
@@ -74,9 +74,11 @@ static void draw_error(struct work *w, bool streams)
     w->fault_ms = TICK_MS * (1 + (int64_t)sim_below(r, (unsigned)((w->end_ms - 1) / TICK_MS)));
     w->status = of_any[sim_below(r, sizeof of_any / sizeof *of_any)];
     w->is_overload = w->status == 429 || w->status == 503 || w->status == 529;
-    if (w->is_overload && sim_permille(r, 300)) /* Many come before the input is read. */
+    w->blames_request = w->status / 100 == 4 && w->status != 408;
+    const bool names_refusal = w->is_overload || w->blames_request;
+    if (names_refusal && sim_permille(r, 300)) /* Many come before the input is read. */
         w->fault_ms = TICK_MS;
-    if (w->is_overload && sim_permille(r, 500))
+    if (names_refusal && sim_permille(r, 500))
         w->status = 200;
     if (streams && (w->fault_ms >= w->head_ms || w->status == 200)) {
         w->status = 200;
@@ -148,11 +150,11 @@ static bool shows_output(const struct work *w)
 
 static bool refuses(const struct work *w, bool has_events)
 {
-    if (w->is_overload && w->fault_ms < LATE_MS && !(has_events && shows_output(w)))
-        return true;
-    const bool blames_request = w->status / 100 == 4 && w->status != 408;
-    return w->fault == FAULT_ERROR && w->status != 200 &&
-           (blames_request || w->fault_ms < REFUSAL_MS);
+    if (w->fault != FAULT_ERROR || (has_events && shows_output(w)))
+        return false;
+    if (w->fault_ms >= LATE_MS)
+        return w->status != 200 && w->blames_request;
+    return w->fault_ms < REFUSAL_MS || w->blames_request || w->is_overload;
 }
 
 bool provider_has_counter(void)

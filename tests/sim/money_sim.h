@@ -109,10 +109,11 @@ struct work {
     int64_t silent, text;          /* The output that it writes within the bound. */
     int64_t found;                 /* A search adds so many tokens. 0: the model starts none. */
     enum fault fault;
-    int status;       /* The error has this status. 200: it is an event, or a failed response. */
-    bool has_format;  /* Its body is in a provider's format. */
-    bool has_zeros;   /* It has a report of zeros. */
-    bool is_overload; /* It names an overload or a rate limit. */
+    int status;          /* The error has this status. 200: it is an event, or a failed response. */
+    bool has_format;     /* Its body is in a provider's format. */
+    bool has_zeros;      /* It has a report of zeros. */
+    bool is_overload;    /* It names an overload or a rate limit. */
+    bool blames_request; /* It has, or stands for, a 4xx status other than 408. */
     int64_t head_ms, fault_ms, end_ms;
     int64_t made;        /* The output that is billed. */
     bool searched;       /* The search is billed. */
@@ -324,7 +325,7 @@ void reach_note(enum edge_money_state state, enum edge_event_kind event);
 struct reach reach_count(bool prints_missing);
 
 /* money_mutants.c */
-enum { MONEY_MUTANTS = 46 };
+enum { MONEY_MUTANTS = 48 };
 extern const struct campaign_mutant money_mutants[MONEY_MUTANTS];
 void money_mutant_choose(unsigned mutant);
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Refusals as clients see them: the status, the body in each shape, and the message.
  */
+#include "edge/dialect/provider_error.h"
+#include "edge/translate/failure.h"
 #include "edge/dialect/openai.h"
 #include "edge/stage/stage.h"
 #include "proto/budget.h"
@@ -458,9 +460,41 @@ static void F17_a_message_is_whole_text_whatever_it_quotes(void **state)
     }
 }
 
+/* An error after five seconds is free under the strict ceiling only if it is one of these two kinds. */
+static void an_error_event_is_classified_by_its_type_or_code(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *event;
+        int status;
+        bool is_overload;
+    } rows[] = {
+        {"{\"error\":{\"type\":\"invalid_request_error\"}}", 400, false},
+        {"{\"error\":{\"code\":408}}", 408, false},
+        {"{\"error\":{\"code\":503,\"status\":\"UNAVAILABLE\"}}", 503, true},
+        {"{\"error\":{\"code\":502,\"metadata\":{\"error_type\":\"provider_overloaded\"}}}", 502, true},
+        {"{\"error\":{\"type\":\"overloaded_error\"}}", 502, true},
+        {"{\"error\":{\"message\":\"rate_limit_exceeded, invalid_request_error\"}}", 502, false},
+        {"{\"response\":{\"error\":{\"code\":\"invalid_prompt\"}}}", 400, false},
+        {"{\"response\":{\"error\":{\"code\":\"rate_limit_exceeded\"}}}", 502, true},
+        {"{\"response\":{\"error\":{\"code\":\"server_error\"}}}", 502, false},
+        {"{\"event_type\":\"error\",\"error\":{\"code\":\"quota_exceeded\"}}", 502, true},
+        {"{\"event_type\":\"error\",\"error\":{\"code\":\"api_error\"}}", 502, false},
+        {"{\"event_type\":\"error\",\"error\":{\"code\":\"api_error\","
+         "\"message\":\"It is experiencing high demand.\"}}", 502, true},
+        {"not JSON", 502, false},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        const struct proto_str event = proto_str_of(rows[i].event);
+        assert_int_equal(failure_status(200, event), rows[i].status);
+        assert_int_equal(edge_error_is_overload(200, event), rows[i].is_overload);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(an_error_event_is_classified_by_its_type_or_code),
         cmocka_unit_test(F17_F26_F52_every_refusal_in_every_shape),
         cmocka_unit_test(F26_no_refusal_is_left_out),
         cmocka_unit_test(F52_the_docs_have_every_refusal),
