@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/counter.h"
 
-#include "edge/dialect/counted_files.h"
+#include "edge/dialect/counted_content.h"
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/interactions.h"
 #include "edge/dialect/prefix.h"
@@ -32,13 +32,12 @@ static const struct edge_token_counter openai = {
     .model_prefix = "",
     .result = "input_tokens",
 };
-static const struct edge_token_counter chat_files = {
+static const struct edge_token_counter openai_content = {
     .path = "/responses/input_tokens",
     .open = "{",
     .close = "}",
     .model_prefix = "",
     .result = "input_tokens",
-    .files_only = true,
 };
 static const struct edge_token_counter gemini = {
     .action = ":countTokens",
@@ -55,11 +54,12 @@ static const struct edge_token_counter vertex = {
     .close = "}",
     .result = "totalTokens",
 };
-static const struct edge_token_counter interaction = {
+static const struct edge_token_counter gemini_content = {
     .action = ":countTokens",
     .open = "{",
     .close = "}",
     .result = "totalTokens",
+    .lacks_tools = true,
 };
 static const struct edge_token_counter bedrock = {
     .open = "{\"input\":{\"invokeModel\":{\"body\":\"",
@@ -69,8 +69,8 @@ static const struct edge_token_counter bedrock = {
 
 /* ---- the choice ---- */
 
-/* Returns whether a count can bound the input. It tells nothing of searches and stored context,
- * which keep their own bounds. So beside them, only a file is worth a count. */
+/* Returns whether a count can bound the input of the first round. Searches and stored context
+ * keep their own bounds. */
 static bool is_countable(const struct edge_call *call)
 {
     const struct edge_parts *parts = &call->parts;
@@ -79,9 +79,17 @@ static bool is_countable(const struct edge_call *call)
     if (parts->hosted > parts->searches || parts->by_search || parts->by_maps ||
         parts->n_others > 0)
         return false;
-    if (parts->outside || call->kept_item[0] != '\0')
-        return false;
-    return parts->windows > 0 || (parts->hosted == 0 && call->previous[0] == '\0');
+    return !parts->outside;
+}
+
+/* Gemini's counter is in its own API, which Google serves beside Chat Completions. */
+static const struct edge_token_counter *counter_of_chat(const struct edge_provider *p)
+{
+    if (p->kind->gemini_apart)
+        return (p->counters & EDGE_COUNTS_GEMINI) != 0 ? &gemini_content : NULL;
+    if ((p->counters & EDGE_COUNTS_RESPONSES) != 0 && edge_provider_speaks(p, openai_content.path))
+        return &openai_content;
+    return NULL;
 }
 
 const struct edge_token_counter *edge_counter_of(const struct edge_call *call,
@@ -94,12 +102,12 @@ const struct edge_token_counter *edge_counter_of(const struct edge_call *call,
     if (upstream->action != NULL && (p->counters & EDGE_COUNTS_GEMINI) != 0)
         return p->kind->layout == EDGE_LAYOUT_VERTEX ? &vertex : &gemini;
     if (upstream->schema == EDGE_SCHEMA_INTERACTIONS && (p->counters & EDGE_COUNTS_GEMINI) != 0)
-        return &interaction;
+        return &gemini_content;
+    const bool names_stored = call->previous[0] != '\0' || call->kept_item[0] != '\0';
     if (upstream->schema == EDGE_SCHEMA_RESPONSES && (p->counters & EDGE_COUNTS_RESPONSES) != 0)
-        return &openai;
-    if (upstream->schema == EDGE_SCHEMA_CHAT && (p->counters & EDGE_COUNTS_RESPONSES) != 0 &&
-        call->parts.windows > 0 && edge_provider_speaks(p, chat_files.path))
-        return &chat_files;
+        return names_stored ? &openai_content : &openai;
+    if (upstream->schema == EDGE_SCHEMA_CHAT)
+        return counter_of_chat(p);
     if (upstream->schema != EDGE_SCHEMA_MESSAGES || (p->counters & EDGE_COUNTS_MESSAGES) == 0)
         return NULL;
     if (p->layout != EDGE_LAYOUT_BEDROCK)
@@ -258,6 +266,18 @@ static int64_t bound_beside_files(const struct edge_call *call, int64_t bytes)
     return MAX(bytes + call->parts.tokens + call->parts.longer + call->image_tokens, 0);
 }
 
+static bool put_content(const struct edge_token_counter *counter, const struct edge_call *call,
+                        struct proto_str body, struct base_buf *out, int64_t *counted_bytes)
+{
+    if (call->dialect->schema == EDGE_SCHEMA_INTERACTIONS)
+        return edge_interaction_write_count(body, out, counted_bytes);
+    if (counter == &gemini_content)
+        return edge_counted_contents_write(body, out, counted_bytes);
+    /* A response that names stored ids is never translated, and any other body is a chat. */
+    const bool is_chat = call->previous[0] == '\0' && call->kept_item[0] == '\0';
+    return edge_buf_put(out, ",") && edge_counted_input_write(body, is_chat, out, counted_bytes);
+}
+
 bool edge_counter_write(const struct edge_token_counter *counter, const struct edge_call *call,
                         const char *model, struct proto_str body, struct base_buf *out,
                         struct edge_unseen *unseen)
@@ -268,17 +288,12 @@ bool edge_counter_write(const struct edge_token_counter *counter, const struct e
         return false;
     if (counter->model_prefix != NULL && !put_model(counter, model, out))
         return false;
-    if (counter == &interaction) {
-        int64_t text_bytes;
-        if (!edge_interaction_write_count(body, out, &text_bytes))
+    if (counter == &gemini_content || counter == &openai_content) {
+        int64_t counted_bytes;
+        if (!put_content(counter, call, body, out, &counted_bytes))
             return false;
-        unseen->tokens += bound_beside_files(call, body.n - text_bytes);
+        unseen->tokens += bound_beside_files(call, body.n - counted_bytes);
         return edge_buf_put(out, counter->close);
-    }
-    if (counter->files_only) {
-        unseen->tokens += bound_beside_files(call, body.n);
-        return edge_buf_put(out, ",") && edge_counted_files_write(body, out) &&
-               edge_buf_put(out, counter->close);
     }
     if (counter->fields == NULL)
         return put_base64(body, out) && edge_buf_put(out, counter->close);

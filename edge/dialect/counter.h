@@ -16,12 +16,13 @@ enum { EDGE_COUNT_SEARCH_TOKENS = 8192 };
 struct edge_token_counter {
     const char *path;   /* The API's standard path. NULL: the path names the model. */
     const char *action; /* In Gemini's API, this follows the model in the path. */
-    /* It takes these fields of the call, and refuses others. NULL: it takes the body in base64. */
+    /* It takes these fields of the call, and refuses others. NULL: it takes the body in base64, or
+     * only its content (counted_content.h). */
     const char *const *fields;
     const char *open, *close; /* The texts around those fields. */
     const char *model_prefix; /* It stands before the model's name. NULL: the body has no model. */
     const char *result;       /* The field of the response that has the count. */
-    bool files_only;          /* It gets only the files of a chat (counted_files.h). */
+    bool lacks_tools;         /* It does not get the call's tools, which keep their bound. */
     bool refuses_search;      /* It refuses a request with the tool for web search. */
 };
 

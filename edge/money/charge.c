@@ -60,25 +60,39 @@ static int64_t with_rounds(const struct edge_try *t, const struct edge_answer *a
     return edge_call_hosted_input(&begun, first, written, t->bound->window);
 }
 
-/* The provider explains its search to the model. Only a bill or a count includes those tokens. */
-static int64_t shown_input(const struct edge_try *t, const struct edge_answer *a, int64_t first)
+/* A count of the text alone still has a token for each byte of the tools. */
+static bool has_exact_count(const struct edge_try *t)
+{
+    if (t->count.tokens == 0)
+        return false;
+    const struct edge_token_counter *counter = edge_counter_of(t->call, t->route);
+    return counter == NULL || !counter->lacks_tools;
+}
+
+/* Returns the input of the first round. A client could make its text look cheaper than it is, so it
+ * never gets a guess that it can provoke. The provider explains its search to the model, and only a
+ * bill or a count includes those tokens. */
+static int64_t first_input(const struct edge_try *t, const struct edge_answer *a)
+{
+    int64_t tokens = t->bound->round_input;
+    if (!has_exact_count(t) && !edge_may_be_provoked(a) && !t->strict_ceiling)
+        tokens = MIN(tokens, usual_input(t, a));
+    if (t->call->parts.hosted > 0 && t->call->parts.searches > 0 && t->bound->billed.bound == 0)
+        tokens += EDGE_COUNT_SEARCH_TOKENS;
+    return t->count.tokens > 0 ? MIN(tokens, t->count.tokens) : tokens;
+}
+
+int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *a)
 {
     const struct edge_usage *u = &a->meter->usage;
     const struct edge_parts *parts = &t->call->parts;
-    if (parts->searches > 0 && t->bound->billed.bound == 0 && !t->bound->counted)
-        first += EDGE_COUNT_SEARCH_TOKENS;
-    const int64_t begun = MAX(u->begun_tools, u->fetches + u->images);
-    return with_rounds(t, a, first, begun + parts->summaries);
-}
-
-/* A client could make its text look cheaper than it is. So it never gets a guess that it can provoke. */
-int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *a)
-{
-    int64_t tokens = edge_try_counted(t);
-    if (tokens == 0)
-        tokens = edge_may_be_provoked(a) || t->strict_ceiling ? INT64_MAX : usual_input(t, a);
+    const int64_t first = first_input(t, a);
+    int64_t tokens;
     if (edge_broken_shows_tools(t, a))
-        tokens = shown_input(t, a, MIN(tokens, t->bound->round_input));
+        tokens = with_rounds(t, a, first,
+                             MAX(u->begun_tools, u->fetches + u->images) + parts->summaries);
+    else
+        tokens = edge_call_hosted_input(t->call, first, t->bound->max_output, t->bound->window);
     return MIN(tokens, edge_bound_held_input(t->bound));
 }
 

@@ -28,7 +28,7 @@ static struct proto_units known_input(const struct edge_try *t, const struct edg
     if (told > 0)
         input.n[b->dearest.input] += MAX(edge_bound_least_input(b, t->call) / LEAST_PART - told, 0);
     else
-        input.n[b->dearest.input] = edge_try_counted(t);
+        input.n[b->dearest.input] = t->count.tokens;
     return input;
 }
 

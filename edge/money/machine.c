@@ -379,7 +379,7 @@ static enum edge_money_state on_tick(struct step *s)
     if (growth == EDGE_GROW_SHRINKS)
         return shrink(s, a);
     /* A count may show that the input does not need all of its money. */
-    if (edge_grow_fails(last, s->t->now_ms) && s->facts->lacks_money)
+    if (edge_grow_fails(last, s->t->now_ms))
         count_late(s, a);
     if (growth == EDGE_GROW_EXTENDS)
         return extend(s, edge_grow_next(&m->bound), EDGE_IS_running);
@@ -396,7 +396,7 @@ static enum edge_money_state on_grown(struct step *s)
     const struct edge_answer *a = s->facts->answer;
     if (take_extension(s) && a != NULL && edge_grow_runs_out(b, a, EDGE_GROW_ASK_MS))
         return extend(s, edge_grow_next(b), EDGE_IS_running);
-    if (a != NULL && s->m->held.extension.failed && s->facts->lacks_money)
+    if (a != NULL && s->m->held.extension.failed)
         count_late(s, a);
     return go_on(s);
 }

@@ -33,7 +33,7 @@ static int64_t overcharge_nanos(const struct edge_try *t, const struct edge_answ
         return 0;
     int64_t told = edge_units_input(&reported);
     if (told == 0)
-        told = MIN(edge_try_counted(t), t->bound->round_input);
+        told = MIN(t->count.tokens, t->bound->round_input);
     const int64_t tokens = told > 0 ? told : t->bound->round_input;
 
     const int64_t charged_reads = MIN(r->cached, tokens);

@@ -393,11 +393,11 @@ static int64_t room_by_estimate(const struct edge_try *t, const struct edge_gran
 static int64_t countable_nanos(const struct edge_try *t)
 {
     const struct edge_bound *b = t->bound;
-    if (!edge_try_counts_whole_input(t) || !edge_hold_may_count(t))
+    if (t->call->parts.hosted > 0 || !edge_hold_may_count(t))
         return 0;
     /* After an edit, the earlier bill may be for more than the request's bytes, and shows nothing. */
     const int64_t known = b->billed.bound <= b->round_input ? b->billed.known : 0;
-    const int64_t unknown = MAX(b->round_input - known, 0);
+    const int64_t unknown = MAX(b->round_input - known - b->stored_tokens, 0);
     return (int64_t)((__int128)b->cover.input_nanos * unknown / b->round_input);
 }
 

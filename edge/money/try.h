@@ -130,21 +130,6 @@ static inline bool edge_try_is_translated(const struct edge_try *t)
     return edge_call_upstream(t->call, t->route) != t->call->dialect;
 }
 
-/* Returns whether a count is near the bill. It is not for searches, stored context, a chat's text
- * and an interaction's tools, which keep their bounds. */
-static inline bool edge_try_counts_whole_input(const struct edge_try *t)
-{
-    return t->call->parts.hosted == 0 && t->bound->stored_tokens == 0 &&
-           t->upstream->schema != EDGE_SCHEMA_CHAT &&
-           t->upstream->schema != EDGE_SCHEMA_INTERACTIONS;
-}
-
-/* Returns the count if it is near the bill, and otherwise 0. */
-static inline int64_t edge_try_counted(const struct edge_try *t)
-{
-    return edge_try_counts_whole_input(t) ? t->count.tokens : 0;
-}
-
 /* Returns the least that an error costs, if the provider bills it. */
 static inline int64_t edge_try_error_fee(const struct edge_try *t)
 {

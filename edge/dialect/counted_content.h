@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A counter cannot take some requests as they are. Chat Completions has no counter. A response that
+ * names stored items is incomplete without them, and may have a tool's result without its call.
+ * But a model reads text and files alike wherever they stand. So the counter gets them as the parts
+ * of one message, and the rest of the request keeps its bound. This code does no I/O.
+ */
+#ifndef HOLDFAST_EDGE_DIALECT_COUNTED_CONTENT_H
+#define HOLDFAST_EDGE_DIALECT_COUNTED_CONTENT_H
+
+#include "edge/dialect/json.h"
+
+/* Both functions set *counted_bytes to the bytes of the request's text and tools that the counter
+ * gets. They return false if the request has neither text nor a file, if the counter cannot take
+ * one of its files, or if memory runs out. */
+
+/* Adds the fields `input` and `tools` of OpenAI's counter, for a chat or a response. */
+bool edge_counted_input_write(struct proto_str body, bool is_chat, struct base_buf *out,
+                              int64_t *counted_bytes);
+/* Adds the field `contents` of Gemini's counter, which gets no tools. */
+bool edge_counted_contents_write(struct proto_str chat, struct base_buf *out,
+                                 int64_t *counted_bytes);
+
+#endif
