@@ -11,7 +11,6 @@ static const struct edge_cost_member members[] = {
     {"id", EDGE_COST_REFUSED}, /* If a response repeated it, the edge would sign another's id. */
     {"cached_content", EDGE_COST_REFUSED},
     {"webhook_config", EDGE_COST_REFUSED},
-    {"continuation_token", EDGE_COST_WINDOW},
     EDGE_GATEWAY_MEMBERS,
     {NULL, EDGE_COST_READ},
 };
@@ -89,7 +88,13 @@ static bool read_previous(struct edge_call *call, struct edge_error *error)
     if (edge_json_given(id) && !yyjson_is_str(id))
         return edge_error_of_request(error, name, "invalid_type",
                                      "'%s' must be the id of an interaction.", name);
-    return edge_body_name(id, name, call->previous, error);
+    if (!edge_body_name(id, name, call->previous, error))
+        return false;
+    /* The token stands for the output so far. Only the interaction that made it tells its size. */
+    if (edge_json_given(yyjson_obj_get(call->root, "continuation_token")) &&
+        call->previous[0] == '\0')
+        edge_parts_window(&call->parts, "continuation_token");
+    return true;
 }
 
 /* ---- the output ---- */

@@ -22,6 +22,9 @@ bool edge_interaction_object(const struct edge_call *call, yyjson_val *object, c
                              struct edge_error *error);
 /* Adds `input` and `tools` to call->parts. */
 bool edge_interaction_read_input(struct edge_call *call, struct edge_error *error);
+/* Returns whether the request goes on with an interaction that waits for the result of a function,
+ * or for a continuation. */
+bool edge_interaction_resumes(yyjson_val *root);
 /* Returns the content in a tool's result, or NULL if the result is plain data. */
 yyjson_val *edge_interaction_result_content(yyjson_val *item);
 /* Returns whether the item is an inline file whose size does not bound its tokens. */

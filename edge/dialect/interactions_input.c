@@ -182,6 +182,25 @@ yyjson_val *edge_interaction_result_content(yyjson_val *item)
     return NULL;
 }
 
+/* `value` is an item or a list of them. */
+static bool has_function_result(yyjson_val *value)
+{
+    JSON_EACH_ITEM (item, value) {
+        if (has_function_result(item))
+            return true;
+    }
+    if (!yyjson_is_obj(value))
+        return false;
+    return edge_json_is(value, "function_result") ||
+           has_function_result(yyjson_obj_get(value, "content"));
+}
+
+bool edge_interaction_resumes(yyjson_val *root)
+{
+    return edge_json_given(yyjson_obj_get(root, "continuation_token")) ||
+           has_function_result(yyjson_obj_get(root, "input"));
+}
+
 static edge_body_reader read_item;
 
 /* In a tool's result, a value without a type is the tool's own data. */

@@ -8,6 +8,7 @@
 #include "edge/dialect/identity.h"
 #include "edge/exchange/failover/provider_budget.h"
 #include "edge/exchange/reserve/others.h"
+#include "edge/exchange/size_notes.h"
 #include "edge/mirror/list_price.h"
 #include "edge/money/others.h"
 #include "edge/money/price.h"
@@ -231,10 +232,15 @@ static enum exchange_state opened(struct edge_exchange *x, bool ok)
     return ok ? bound_next(x) : bounded(x, false);
 }
 
+static enum exchange_state reopened(struct edge_exchange *x, bool ok)
+{
+    return ok ? exchange_sizes_look_up(x, opened) : opened(x, false);
+}
+
 static enum exchange_state looked_up(struct edge_exchange *x, bool ok)
 {
     (void)ok;
-    return exchange_reopen(x, opened);
+    return exchange_reopen(x, reopened);
 }
 
 static enum exchange_state others_checked(struct edge_exchange *x, bool ok)

@@ -9,7 +9,7 @@
 #include "edge/exchange/learn.h"
 #include "edge/exchange/price.h"
 #include "edge/exchange/reserve/strict_limit.h"
-#include "edge/exchange/stored.h"
+#include "edge/exchange/stored_size.h"
 #include "edge/exchange/translate.h"
 #include "edge/money/body.h"
 #include "proto/text/each.h"

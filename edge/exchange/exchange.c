@@ -386,6 +386,7 @@ static void free_exchange(struct edge_exchange *x)
     edge_rules_unwait(&x->refusal.rules_waiter);
     exchange_guard_close(x);
     exchange_turns_forget(&x->turns);
+    base_buf_close(&x->turns.new_sizes);
     free(x->estimate.options);
     free(x->plan.failure);
     exchange_forget_outage(x);

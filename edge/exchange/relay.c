@@ -18,6 +18,7 @@
 #include "edge/exchange/parting.h"
 #include "edge/exchange/reply/form.h"
 #include "edge/exchange/reply/lowered.h"
+#include "edge/exchange/size_notes.h"
 #include "edge/exchange/stored.h"
 #include "edge/exchange/translate.h"
 #include "edge/exchange/withhold.h"
@@ -440,6 +441,7 @@ static bool check_answer(struct edge_exchange *x, struct edge_scanner *scanner)
 static enum exchange_state pass_answer(struct edge_exchange *x, bool readable)
 {
     const bool complete = x->reply.fetch->end == FETCH_COMPLETE;
+    exchange_sizes_publish(x);
     if (complete && !readable && x->reply.meter.off_schema)
         fail(x, "provider_answer_broken", EDGE_OFF_SCHEMA_MESSAGE);
     else if (complete && !readable && x->upstream != x->request.call.dialect)
@@ -510,6 +512,8 @@ static bool meter_event(void *arg, const char *data, size_t n)
     if (x->request.route->provider->may_bill_all && !x->reply.host_known && call->stream)
         read_host(x, data, n);
     exchange_sign_event(x, data, n);
+    if (x->reply.meter.done) /* The client may send its next call at once, to another edge. */
+        exchange_sizes_publish(x);
     if (!hidden)
         x->reply.unjudged_before = x->reply.sse.unjudged;
     uint64_t now_ms = uv_now(x->ctx->loop);

@@ -10,6 +10,7 @@
 #include "edge/exchange/reserve/strict_limit.h"
 #include "edge/exchange/retry.h"
 #include "edge/exchange/stored.h"
+#include "edge/exchange/stored_size.h"
 #include "edge/exchange/translate.h"
 #include "edge/money/others.h"
 #include "edge/money/tokens.h"

@@ -18,11 +18,6 @@ const char *exchange_stored_path(const struct edge_exchange *x, char out[FETCH_U
 bool exchange_owns_previous(struct edge_exchange *x);
 /* The same for the message that an open call names in `diagnostics`. False is no error. */
 bool exchange_owns_diagnosed(struct edge_exchange *x);
-/* The most tokens of the stored context that an open call names. If its ids do not tell them, the call
- * gets the window among its parts, and the result is 0. Any thread. */
-int64_t exchange_stored_tokens(struct edge_exchange *x);
-/* Whether such an id is why the call holds the window. */
-bool exchange_holds_window_for_id(const struct edge_exchange *x);
 /* Add to the ids of a response and its items whose they are. data: of the event being judged. */
 void exchange_sign_event(struct edge_exchange *x, const char *data, size_t n);
 void exchange_sign_answer(struct edge_exchange *x);

@@ -44,7 +44,7 @@ static bool shares(const struct edge_exchange *x)
     return x->money.bound.billed.is_shared && may_share(x);
 }
 
-static bool send_request(const struct edge_context *ctx, const struct proto_turn_request *request,
+bool exchange_turns_send(const struct edge_context *ctx, const struct proto_turn_request *request,
                          ledger_done *done, void *arg)
 {
     char bytes[PROTO_TURN_MESSAGE_MAX];
@@ -55,6 +55,14 @@ static bool send_request(const struct edge_context *ctx, const struct proto_turn
                                   .report = {bytes, (uint32_t)w.n}};
     return ledger_client_queued(ctx->ledger) < QUEUED_MAX &&
            ledger_client_query(ctx->ledger, &q, false, EXCHANGE_TURNS_WAIT_MS, done, arg) == 0;
+}
+
+/* The end of an org's id is random. */
+uint32_t exchange_turns_owner(const struct edge_exchange *x)
+{
+    uint32_t owner;
+    memcpy(&owner, x->org.b + sizeof x->org.b - sizeof owner, sizeof owner);
+    return owner;
 }
 
 /* ---- answers ---- */
@@ -201,7 +209,7 @@ static bool ask(struct edge_exchange *x, const struct edge_billed_call *billed,
         q->tags[i] = tags[i];
         q->request.names.e[i].name = edge_turn_name(edge_billed_keys(x->ctx->billed), tags[i]);
     }
-    if (!send_request(x->ctx, &q->request, on_answer, q)) {
+    if (!exchange_turns_send(x->ctx, &q->request, on_answer, q)) {
         free(q);
         return false;
     }
@@ -363,9 +371,7 @@ void exchange_turns_publish(struct edge_exchange *x, bool is_reported)
     if (keys == NULL || !may_share(x))
         return;
     uint8_t sealed[PROTO_MAX_turn_put][PROTO_TURN_SEALED];
-    struct proto_turn_request request = {0};
-    /* The end of an org's id is random. */
-    memcpy(&request.owner, x->org.b + sizeof x->org.b - sizeof request.owner, sizeof request.owner);
+    struct proto_turn_request request = {.owner = exchange_turns_owner(x)};
     for (unsigned i = 0; i < MIN(billed->n, PROTO_MAX_turn_put); i++) {
         const uint64_t tag = billed->prefixes[billed->n - 1 - i].tag;
         const struct proto_turn_note note = note_of(x, tag);
@@ -381,5 +387,5 @@ void exchange_turns_publish(struct edge_exchange *x, bool is_reported)
     }
     x->turns.cached.noted.tag = 0;
     if (request.puts.n > 0)
-        (void)send_request(x->ctx, &request, NULL, NULL);
+        (void)exchange_turns_send(x->ctx, &request, NULL, NULL);
 }

@@ -36,9 +36,18 @@ struct exchange_turns {
     struct edge_shared_bill bills[PROTO_MAX_candidate]; /* The newest first. */
     struct edge_cached_shared cached;
     uint64_t ended_index; /* The leader has counted this try's early end at this log index. */
+    bool has_asked_sizes; /* The call has looked up the sizes of its stored ids (size_notes.h). */
+    struct base_buf new_sizes; /* Each struct exchange_size in it is yet to be published. */
     /* An answer may set this while another thread translates the call. */
     _Atomic enum edge_precedent precedent;
 };
+
+struct proto_turn_request;
+/* Sends a request about notes, and returns whether it did. `done` may be NULL. */
+bool exchange_turns_send(const struct edge_context *ctx, const struct proto_turn_request *request,
+                         ledger_done *done, void *arg);
+/* Returns the number by which the leader tells the notes of one organisation from those of others. */
+uint32_t exchange_turns_owner(const struct edge_exchange *x);
 
 /* Sends a lookup for x->money.bound if one is needed. Returns whether it did. */
 bool exchange_turns_look_up(struct edge_exchange *x);
