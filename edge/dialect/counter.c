@@ -85,8 +85,8 @@ static bool is_countable(const struct edge_call *call)
 /* Gemini's counter is in its own API, which Google serves beside Chat Completions. */
 static const struct edge_token_counter *counter_of_chat(const struct edge_provider *p)
 {
-    if (p->kind->gemini_apart)
-        return (p->counters & EDGE_COUNTS_GEMINI) != 0 ? &gemini_content : NULL;
+    if (p->kind->gemini_apart && (p->counters & EDGE_COUNTS_GEMINI) != 0)
+        return edge_provider_speaks(p, "/gemini/") ? &gemini_content : NULL;
     if ((p->counters & EDGE_COUNTS_RESPONSES) != 0 && edge_provider_speaks(p, openai_content.path))
         return &openai_content;
     return NULL;

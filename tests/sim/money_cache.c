@@ -79,6 +79,8 @@ void cache_note(struct client *client, const struct call *c)
     const bool has_report = c->meter.usage.prompt > 0;
     client->in_cache = w->input - w->hidden;
     client->cached_ms = w->sent_ms;
+    if (client->stored_tokens > 0) /* The edge learns no bill and no discount from such a call. */
+        return;
     if (has_report && tokens > 0) {
         client->has_used_cache = true;
         client->missed_ms = w->sent_ms;

@@ -109,7 +109,7 @@ bool check_is_broken_off(const struct call *c)
 
 int64_t check_bytes_bound(const struct client *client)
 {
-    int64_t tokens = (int64_t)client->body_bytes;
+    int64_t tokens = (int64_t)client->body_bytes + client->stored_tokens;
     if (client->reported.tokens > 0 && client->searches == 0)
         tokens = MIN(tokens, client->reported.tokens + tokens - client->reported.bytes);
     return tokens + 16 * (int64_t)client->n_messages + OVERHEAD_TOKENS;
@@ -238,7 +238,8 @@ static int64_t input_with_margin(const struct call *c)
     int64_t tokens = check_bytes_bound(c->client);
     /* A stream that was admitted with a short input is not counted while it runs. */
     const bool is_too_short =
-        c->ending == ENDED_CUT && c->money.bound.input_tokens <= UNCOUNTED_TOKENS;
+        c->ending == ENDED_CUT &&
+        c->money.bound.round_input - c->client->stored_tokens <= UNCOUNTED_TOKENS;
     if (provider_has_counter() && !mishap_prevents_count(c) && !is_too_short)
         tokens = MIN(tokens, provider_count(&c->work) * 102 / 100 + OVERHEAD_TOKENS);
     return (tokens + c->work.hidden + 2 * sums.most_hidden) * world.input_price;
@@ -391,7 +392,8 @@ static void check_counted(const struct call *c)
     if (!c->estimated || !provider_has_counter() || c->client->searches > 0 || is_lost ||
         mishap_prevents_count(c))
         return;
-    if (c->input_cost_nanos > MAX(input_with_margin(c), UNCOUNTED_TOKENS * world.input_price))
+    const int64_t uncounted_tokens = UNCOUNTED_TOKENS + c->client->stored_tokens;
+    if (c->input_cost_nanos > MAX(input_with_margin(c), uncounted_tokens * world.input_price))
         check_fail("harm: $%.4f are charged for an input that could have been counted",
                    dollars(c->input_cost_nanos));
 }

@@ -163,7 +163,7 @@ static struct edge_event size(struct call *c, bool has_hold)
     CHECK(edge_price_find(&t, s.call, s.bound, &price) == EDGE_PRICE_FOUND);
     edge_hold_begin(&t, &s, price);
     edge_hold_output(&t, &s, price, (struct edge_recalled){0});
-    edge_body_prepare(&s, t.route, 0);
+    edge_body_prepare(&s, t.route, c->client->stored_tokens);
     s.body_bytes = c->request.body_len + (size_t)snprintf(NULL, 0, "\"max_tokens\":%lld,",
                                                           (long long)c->money.bound.max_output);
     edge_body_measure(&s, &written, edge.billed);

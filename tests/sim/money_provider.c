@@ -31,6 +31,7 @@ void provider_draw(struct work *w, const struct client *client)
         w->hidden = HIDDEN_MAX / 2 + sim_below(r, HIDDEN_MAX / 2);
     const size_t prose_bytes = client->body_bytes - client->punctuation_bytes;
     w->input = (int64_t)(prose_bytes / TOKEN_BYTES + client->punctuation_bytes) + w->hidden;
+    w->input += client->stored_tokens;
     const bool is_kept = world.cache != CACHE_NONE && world.now_ms - client->cached_ms < CACHE_MS;
     if (is_kept && !sim_permille(r, world.miss_permille))
         w->cached = MIN(client->in_cache, w->input - w->hidden);

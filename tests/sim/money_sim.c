@@ -16,6 +16,7 @@ enum { TEXT_BYTES = 1 << 16, CALLS_MAX = 14, START_MS = 1000, OVER_MS = 20 * 360
 enum { REACH_SEEDS = 5000 }; /* --reach fails if so many seeds with mishaps leave out a move. */
 enum {
     LEAST_INPUT_PRICE = 5000,
+    STORED_TOKENS_MAX = 5000,
     LIST_BYTES = 3,     /* An empty list and its comma. */
     KNOWN_ANSWERS = 70, /* After so many long answers, the edge knows the route's pace. */
 };
@@ -96,6 +97,8 @@ static void write_body(struct client *client)
         write_tools(&t, client->searches);
     if (world.cache == CACHE_WRITES)
         proto_text_put(&t, "\"cache_control\":{\"type\":\"ephemeral\"},");
+    if (client->stored_tokens > 0)
+        proto_text_put(&t, "\"previous_response_id\":\"resp_1\",");
     write_cache_key(&t, client->cache_key);
     client->punctuation_bytes = 0;
     proto_text_put(&t, responses ? "\"store\":false,\"input\":[" : "\"messages\":[");
@@ -223,6 +226,8 @@ static void draw_client(struct client *client, bool like_first)
     }
     if (may_search() && chance(500))
         client->searches = 1 + below(3);
+    if (world.vendor == VENDOR_RESPONSES && chance(250))
+        client->stored_tokens = 1 + below(STORED_TOKENS_MAX);
     client->calls_left = 1 + below(MAX(CALLS_MAX / world.n_clients, 2));
     client->next_ms = world.now_ms + below(2000);
     next_request(client);
@@ -240,7 +245,7 @@ static void play_neighbour(void)
     client.is_neighbour = true;
     client.streams = false;
     client.own_bound = world.model_output;
-    client.searches = 0;
+    client.searches = client.stored_tokens = 0;
     client.messages[0] = (struct message){.bytes = 40};
     write_body(&client);
     for (unsigned i = 0; i < n; i++) {

@@ -131,8 +131,9 @@ struct work {
 struct client {
     bool is_neighbour; /* It belongs to another org, whose money is not simulated. */
     bool streams;
-    int64_t own_bound; /* 0: its calls name none. */
-    int64_t searches;  /* Its calls offer so many web searches. */
+    int64_t own_bound;     /* 0: its calls name none. */
+    int64_t searches;      /* Its calls offer so many web searches. */
+    int64_t stored_tokens; /* Its calls continue a stored response of this size. 0: they do not. */
     unsigned calls_left;
     unsigned target;    /* Its calls stay at the second target once one has moved there. */
     bool was_sent;      /* A provider has got its present request. */

@@ -47,6 +47,9 @@ export const PROGRAMS = [
     { name: 'parallel', calls: PARALLEL_CALLS, breaks: 10, tokens: 500, run: fanOut },
     { name: 'pdf-chat', calls: 3, breaks: 2, tokens: 500, run: chatOf(3, PDF) },
     { name: 'chained-chat', calls: LONG_CHAT_TURNS, breaks: 21, tokens: 100, options: { isChained: true }, fits: isAtResponses, run: chatOf(LONG_CHAT_TURNS) },
-    // The model never uses the search.
-    { name: 'search-chat', calls: 3, breaks: 2, tokens: 500, options: { isChained: true, offersSearch: true }, fits: isAtResponses, run: chatOf(3) },
+    // The model never uses the search. Only a stream shows that before it breaks, so any other call pays for the searches.
+    {
+        name: 'search-chat', calls: 3, breaks: 2, tokens: 500, options: { isChained: true, offersSearch: true },
+        fits: (cell) => isAtResponses(cell) && cell.streams, run: chatOf(3),
+    },
 ];
