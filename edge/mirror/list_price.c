@@ -71,9 +71,11 @@ enum prices_origin prices_origin_of(const struct edge_prices *prices, const stru
     return origin;
 }
 
-bool prices_is_stand_in(const struct edge_price *row)
+bool prices_has_stand_in(const struct edge_prices *prices, const struct edge_price *row)
 {
-    return base_starts_with(row->model, PRICES_STAND_IN);
+    char name[sizeof PRICES_STAND_IN + PROTO_NAME_MAX];
+    (void)snprintf(name, sizeof name, PRICES_STAND_IN "%s", row->model);
+    return edge_prices_find(prices, name) != NULL;
 }
 
 bool edge_route_resells(const struct edge_route *route)
@@ -111,7 +113,7 @@ bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_
     /* At the same price, the vendor's row is better: it has more classes, tiers and options. */
     if (costs_the_same(resold, row))
         return false;
-    if (prices_is_stand_in(resold))
+    if (base_starts_with(resold->model, PRICES_STAND_IN))
         return !prices_may_be_own(prices, row);
     return prices_origin_of(prices, row) == PRICES_ORIGIN_VENDOR;
 }

@@ -95,7 +95,8 @@ const struct edge_price *edge_resold_row_missed(const struct edge_prices *prices
     const struct edge_price *resold = prices_resold_row(&lookup, &target, row->model).row;
     if (resold == NULL || prices_may_be_own(prices, row) || !prices_row_costs_more(resold, row))
         return NULL;
-    if (!prices_is_stand_in(resold) && prices_origin_of(prices, row) == PRICES_ORIGIN_OPERATOR)
+    if (!prices_has_stand_in(prices, row) &&
+        prices_origin_of(prices, row) == PRICES_ORIGIN_OPERATOR)
         return NULL;
     return resold;
 }

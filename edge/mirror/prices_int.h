@@ -24,7 +24,7 @@ enum prices_origin {
 enum prices_origin prices_origin_of(const struct edge_prices *prices, const struct edge_price *row);
 /* A stand-in comes from `price update`, which also overwrites each general row that was not set by
  * hand. So beside a stand-in, the general row needs no comparison. */
-bool prices_is_stand_in(const struct edge_price *row);
+bool prices_has_stand_in(const struct edge_prices *prices, const struct edge_price *row);
 
 /* `row` may be NULL. */
 static inline struct prices_found prices_found_at_edge(const struct edge_price *row)

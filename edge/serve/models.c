@@ -14,6 +14,7 @@
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/openrouter_row.h"
+#include "proto/prices/choice.h"
 #include "proto/query.h"
 
 #include <stdlib.h>
@@ -164,6 +165,8 @@ static bool goes_to_any(const struct edge_targets *targets, const char *name)
  * row itself. NULL: another row has that name, and lists the model. */
 static const char *called_name(const struct listing *l, const struct edge_price *row)
 {
+    if (base_starts_with(row->model, PRICES_STAND_IN))
+        return NULL;
     const char *model = proto_openrouter_model(proto_str_of(row->model)).p;
     const struct edge_route *route =
         model[0] != '\0' ? edge_targets_route(l->view->targets, model) : NULL;

@@ -79,6 +79,13 @@ test("price update charges Azure's higher price that 0.23.0 has held back, and k
     await until('all calls under one name', async () => (await azure.ctl('usage', ...org, '--model', MINI)).usage[0].calls === 21);
 });
 
+test('/v1/models lists a model, but not its stand-in', async () => {
+    const { api_key: key } = await azure.ctl('key', 'create', '--org', azure.stands.org);
+    const answer = await fetch(`${azure.stands.base_url}/models`, { headers: { authorization: `Bearer ${key}` } });
+    const names = (await answer.json()).data.map(({ id }) => id);
+    assert.deepEqual(names.filter((name) => name.endsWith(MINI)), [MINI]);
+});
+
 test("price update keeps Azure's price current when it or the vendor's price rises or falls", async () => {
     for (const [general, atAzure] of [[0.15, 0.7], [0.15, 0.4], [0.1, 0.4], [0.1, 0.1], [0.25, 0.3]]) {
         await update({ [MINI]: general, [`azure/${MINI}`]: atAzure });
@@ -111,6 +118,20 @@ test("Azure's higher price reaches a model with only a Foundry row, and a relay 
     assert.equal(await chargedFor('foundry'), 2);
     await azure.ctl('provider', 'set', 'azure', '--set', 'kind=other');
     assert.equal(await chargedFor('relayed'), 3);
+});
+
+test("a provider of kind azure under another name keeps Azure's price when the vendor's price falls", async () => {
+    const model = 'gpt-4o';
+    await azure.ctl('provider', 'add', 'west', '--preset', 'azure', ...azure.access, '--models', model);
+    azure.key = (await azure.ctl('key', 'create', '--org', azure.stands.org, '--models', model)).api_key;
+    await update({ [model]: 2.5, [`azure/${model}`]: 3 });
+    assert.equal(await chargedFor(model), 3);
+    const prices = { [model]: 2, [`azure/${model}`]: 3 };
+    await update(prices);
+    assert.deepEqual(await Promise.all(Array.from({ length: 20 }, () => chargedFor(model))), Array(20).fill(3));
+    await azure.ctl('price', 'set', model, '--input', '1.5', '--output', '6');
+    await update(prices);
+    assert.equal(await chargedFor(model), 1.5);
 });
 
 test('usage --model finds the calls of a routing suffix from before and after the level renamed it', async () => {

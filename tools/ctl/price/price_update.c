@@ -242,19 +242,22 @@ static int sort_row(struct update *u, const struct proto_price *given, const str
     return 0;
 }
 
-/* An edge would take a changed bare row for the operator's, and prefer it to Azure's own price. */
-static bool may_be_resold(const struct update *u, struct proto_str model)
+static bool may_have_azure(const struct update *u)
 {
-    char name[sizeof PRICES_FOUNDRY + PROTO_NAME_MAX];
-    (void)snprintf(name, sizeof name, PRICES_FOUNDRY "%s", model.p);
-    if (!prices_find(&u->catalogue, proto_str_of(name)))
-        return false;
     JSON_EACH (provider, u->providers.providers) {
         const struct proto_str kind = admin_text_of(provider, "kind");
         if (kind.n == 0 || proto_str_is(kind, "azure"))
             return true;
     }
     return false;
+}
+
+/* An edge would take a changed bare row for the operator's, and prefer it to Azure's own price. */
+static bool may_be_resold(const struct update *u, struct proto_str model)
+{
+    char name[sizeof PRICES_FOUNDRY + PROTO_NAME_MAX];
+    (void)snprintf(name, sizeof name, PRICES_FOUNDRY "%s", model.p);
+    return prices_find(&u->catalogue, proto_str_of(name)) && may_have_azure(u);
 }
 
 /* A catalogue may have a built-in model only under its vendor's prefix. The built-in row then takes
@@ -344,17 +347,45 @@ static int name_stand_ins(struct update *u)
     return error;
 }
 
+static struct proto_str model_of_stand_in(struct proto_str name)
+{
+    const uint32_t prefix = (uint32_t)strlen(PRICES_STAND_IN);
+    return (struct proto_str){name.p + prefix, name.n - prefix};
+}
+
 /* Returns the row that `stand_in` is for, if that row waits only because it would rename calls. */
 static struct left *renaming_row_of(const struct update *u, struct proto_str stand_in)
 {
-    const size_t prefix = strlen(PRICES_STAND_IN);
-    const struct proto_str model = {stand_in.p + prefix, stand_in.n - (uint32_t)prefix};
+    const struct proto_str model = model_of_stand_in(stand_in);
     for (struct left *left = u->left; left < u->left + u->n_left; left++) {
         const char *other = base_after(left->model, PRICES_AZURE);
         if (other && left->displaces && !left->by_hand && proto_str_is(model, other))
             return left;
     }
     return NULL;
+}
+
+static bool costs_the_same(const struct proto_price *a, const struct proto_price *b)
+{
+    return !price_is_higher(a, b) && !price_is_higher(b, a);
+}
+
+/* Returns whether the general row gets a list price that is below Azure's, and is not the built-in
+ * one. Without a stand-in, an edge would take that price for the operator's, and charge it at Azure. */
+static bool looks_like_own_price(const struct update *u, struct proto_str stand_in,
+                                 const struct prices *active, const struct prices *taken)
+{
+    const struct proto_str model = model_of_stand_in(stand_in);
+    const struct proto_price *at_azure = prices_find(&u->stand_ins, stand_in);
+    const struct proto_price *listed = prices_find(&u->catalogue, model);
+    const struct proto_price *built_in = prices_find(&u->built_in, model);
+    const struct proto_price *general = prices_find(taken, model);
+    if (!general)
+        general = prices_find(active, model);
+    if (!at_azure || !listed || !built_in || !general || !costs_the_same(general, listed))
+        return false;
+    return !costs_the_same(general, built_in) && price_is_higher(at_azure, general) &&
+           may_have_azure(u);
 }
 
 /* A stand-in has the same checks as any other row. Once it is active, every update maintains it. */
@@ -367,7 +398,8 @@ static int sort_stand_ins(struct update *u, const struct prices *active,
         const struct proto_str plain = prices_without_option(row->model);
         const struct proto_price *old = prices_find(active, plain);
         struct left *waiting = renaming_row_of(u, plain);
-        if (!waiting && !old && !is_accepted(u, plain))
+        if (!waiting && !old && !is_accepted(u, plain) &&
+            !looks_like_own_price(u, plain, active, taken))
             continue;
         const uint32_t n_left = u->n_left;
         error = sort_row(u, row, active, by_hand, taken);
