@@ -138,6 +138,12 @@ static const struct args_exit run_exits[] = {
     {0}};
 static const struct args_exit command_exits[] = {
     {NODE_EXIT_OK, "success"},
+    {NODE_EXIT_FATAL, "a disk failed or is full"},
+    {NODE_EXIT_USAGE, "invalid command line or configuration"},
+    {NODE_EXIT_DATA, "the data was rejected"},
+    {0}};
+static const struct args_exit seed_exits[] = {
+    {NODE_EXIT_OK, "success"},
     {NODE_EXIT_FATAL, "a disk failed or is full, or the other nodes did not respond"},
     {NODE_EXIT_USAGE, "invalid command line or configuration"},
     {NODE_EXIT_DATA, "the data was rejected"},
@@ -239,7 +245,7 @@ static const struct args_command seed_command = {
     .summary = "Fills this node's empty data directory from the other nodes (snapshot transfer).",
     .run = cli_seed,
     .options = seed_options,
-    .exits = command_exits,
+    .exits = seed_exits,
     .notes = "The other nodes must be running. If the transfer is interrupted, run the command "
              "again to resume it.",
     .example = "holdfast-ledger seed --config node-1.conf"};

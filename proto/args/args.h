@@ -121,7 +121,8 @@ struct args_program {
     const struct args_alias *aliases;       /* NULL: none */
     args_suggester *suggest;                /* NULL: none */
     const char *version;
-    /* If set, --help and the bare program show this text, and only "help all" the whole help. */
+    /* If set, --help and the bare program show this text. Only "help all" shows the whole help,
+     * with `common` and `exits`. */
     const char *overview;
     const struct args_option *common; /* options of every command; NULL: none */
     const struct args_exit *exits;

@@ -3,6 +3,7 @@
  */
 #include "proto/args/args.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 enum {
@@ -89,6 +90,20 @@ static void put_options(const struct args_option *options, unsigned column)
 
 /* ---- the sections ---- */
 
+/* An operand that stands for an option is named after it: LABEL for --label. A value that lists its
+ * forms, such as NAME|NUMBER, says more than that name. */
+static void put_operand_usage(const struct args *a, const struct args_option *o)
+{
+    if (strchr(o->value, '|') != NULL) {
+        (void)printf("       %s %s ...\n", a->path, o->value);
+        return;
+    }
+    (void)printf("       %s ", a->path);
+    for (const char *p = o->name; *p != '\0'; p++)
+        (void)putchar(toupper((unsigned char)*p));
+    (void)printf(" ...\n");
+}
+
 static void put_usage(const struct args *a)
 {
     const struct args_command *c = a->command;
@@ -111,7 +126,7 @@ static void put_usage(const struct args *a)
     }
     for (const struct args_option *o = c->options; o && o->name; o++)
         if (o->is_operand)
-            (void)printf("       %s %s ...\n", a->path, o->value);
+            put_operand_usage(a, o);
     if (c->commands)
         (void)printf("%s %s COMMAND [options]\n", c->run ? "      " : "usage:", a->path);
 }
@@ -143,6 +158,14 @@ static void put_all_options(const struct args *a)
     put_row("--version", "show the version", column);
 }
 
+static void put_own_options(const struct args_option *own)
+{
+    if (own == NULL || own->name == NULL)
+        return;
+    (void)printf("\noptions:\n");
+    put_options(own, column_of(own, 0));
+}
+
 static void put_exits(const struct args_exit *exits)
 {
     char status[8];
@@ -156,21 +179,32 @@ static void put_exits(const struct args_exit *exits)
 void args_help(const struct args *a)
 {
     const struct args_command *c = a->command;
+    /* A program with an overview shows what its commands share only in "help all". */
+    const bool shows_shared = a->program->overview == NULL || a->help_all;
     put_usage(a);
     (void)putchar('\n');
     (void)put_words(c->summary, 0, 0);
     (void)putchar('\n');
     put_commands(a);
-    put_all_options(a);
+    if (shows_shared)
+        put_all_options(a);
+    else
+        put_own_options(c->options);
     if (c->notes) {
         (void)putchar('\n');
         (void)put_words(c->notes, 0, 0);
         (void)putchar('\n');
     }
-    put_exits(c->exits ? c->exits : a->program->exits);
+    if (c->exits != NULL)
+        put_exits(c->exits);
+    else if (shows_shared)
+        put_exits(a->program->exits);
     if (c->example) {
         (void)printf("\nexample:\n  ");
         (void)put_words(c->example, 2, 2);
         (void)putchar('\n');
     }
+    if (!shows_shared)
+        (void)printf("\nGlobal options (such as --json) and common exit statuses: %s help all\n",
+                     a->program->command.name);
 }

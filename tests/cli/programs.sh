@@ -35,7 +35,13 @@ describes() {
     if [ "$path" = holdfastctl ]; then try 0 "$@" help all; else try 0 "$@" --help; fi
     [[ $out == "usage: $path "* ]] || fail "$path --help begins with: ${out%%$'\n'*}"
     [ -z "$err" ] || fail "$path --help wrote to stderr: $err"
-    for part in 'options' '  --version  ' 'exit status:' $'\n  0  ' 'example:' "  ${path%% *} "; do
+    local parts=('options' '  --version  ' 'exit status:' $'\n  0  ')
+    if [[ $path == 'holdfastctl '* ]]; then
+        parts=('exit statuses: holdfastctl help all')
+        [[ $out != *@(  --version  |options of every command)* ]] || fail "$path --help repeats the global options"
+        [[ $out != *" TEXT ..."* ]] || fail "$path --help does not name its argument"
+    fi
+    for part in "${parts[@]}" 'example:' "  ${path%% *} "; do
         [[ $out == *"$part"* ]] || fail "$path --help has no '$part'"
     done
     [ "$(wc -L <<<"$out")" -le 80 ] || fail "$path --help is wider than 80 columns"
@@ -60,6 +66,16 @@ fits_one_screen() {
     ((n >= 20 && n <= 30)) || fail "--help has $n commands"
     try 2 "$1"
     [[ -z $out && $err == "$short" ]] || fail "the bare program does not show the short help: $out$err"
+}
+
+# lists_own_exits PROGRAM: a command lists exit statuses only if they differ from the common ones.
+lists_own_exits() {
+    try 0 "$1" budget put --help
+    [[ $out == *'budget put LABEL ...'* && $out != *'exit status:'* ]] || fail "budget put --help: $out"
+    try 0 "$1" status --help
+    [[ $out == *$'\n  4  --check, --strict or --history'* ]] || fail "status --help: $out"
+    try 0 "$1" grow --help
+    [[ $out == *$'\n  4  --ssh'* ]] || fail "grow --help: $out"
 }
 
 # suggests LINES PROGRAM ARGS...: the command line is refused, and exactly these commands are suggested.
@@ -169,6 +185,7 @@ for program in "$@"; do
         ;;
     holdfastctl)
         fits_one_screen "$program"
+        lists_own_exits "$program"
         corrects_commands "$program"
         wrong 'a command is missing: create, list, show, set, pause, resume or delete' "$program" org
         wrong 'unknown command: deopsit (did you mean deposit?)' "$program" deopsit

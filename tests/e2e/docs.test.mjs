@@ -168,13 +168,14 @@ test('F32_no_script_puts_a_key_on_a_command_line', () => {
 
 test('F47_every_flag_in_the_documents_exists', async () => {
     const help = new Map();
+    const globalHelp = run(program('holdfastctl'), ['help', 'all']).then(({ stdout }) => stdout);
     const helpOf = async (command, words) => {
         const line = [command, ...words].join(' ');
         if (!help.has(line)) {
             const path = command === 'holdfast-container' ? join(root, 'tools/packaging/containers', command) : program(command);
             const { stdout } = await run(path, [...words, '--help']);
-            // The overview of holdfastctl has no options.
-            help.set(line, stdout.includes(`'${line} help all'`) ? (await run(path, ['help', 'all'])).stdout : stdout);
+            // Only `help all` has the global options of holdfastctl.
+            help.set(line, stdout + (command === 'holdfastctl' ? await globalHelp : ''));
         }
         return help.get(line);
     };

@@ -335,11 +335,18 @@ static const struct args_option options[] = {
      .help = "exit with 4 if a node is down, is fetching history, or has the only copy of it"},
     {"details", .help = "on a terminal, show the nodes and Raft state even if they are healthy"},
     {0}};
+static const struct args_exit exits[] = {
+    {CTL_OK, "the ledger has a leader, and any requested checks passed"},
+    {CTL_USAGE, "invalid command line or configuration"},
+    {CTL_UNAVAILABLE, "the ledger has no leader with a majority, or cannot be reached"},
+    {CTL_UNWELL, "--check, --strict or --history found a problem"},
+    {0}};
 const struct args_command cmd_status = {
     .name = "status",
     .summary = "Shows what needs attention (health warnings), the edges, the providers, and every "
                "ledger node.",
     .run = status,
+    .exits = exits,
     .options = options,
     .notes =
         "A terminal also shows this month's spend. It shows the nodes and Raft's state only if the "
@@ -386,6 +393,5 @@ const struct args_command cmd_status = {
         "only nodes, clocks and the courier; --check covers the whole list, apart from notices and "
         "added edges that have stopped reporting. It fails while a machine from setup or grow is "
         "missing its edge, so use it between restarts.\n\n"
-        "This needs no operator token, but identifies organisations only with one. Without a "
-        "leader that has a majority the exit status is 3.",
+        "This needs no operator token, but identifies organisations only with one.",
     .example = "holdfastctl status --check --wait 60"};

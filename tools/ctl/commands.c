@@ -55,7 +55,7 @@ static const struct args_exit exits[] = {
     {CTL_REFUSED, "the ledger refused the command"},
     {CTL_USAGE, "invalid command line or configuration"},
     {CTL_UNAVAILABLE, "the ledger is not available, or the outcome is unknown"},
-    {CTL_UNWELL, "status --strict: a node is unhealthy, or alerts are not being delivered"},
+    {CTL_UNWELL, "used only by the commands that list it in their own help"},
     {0}};
 
 static const struct args_alias aliases[] = {

@@ -23,7 +23,7 @@
 #include <yyjson.h>
 
 /* Exit statuses. REFUSED: the ledger said no. UNAVAILABLE: no quorum in time, or the outcome is
- * unknown. UNWELL: status --strict, and the ledger serves, but not every node is well. */
+ * unknown. UNWELL: the ledger serves, but a check failed. Such a command has its own `exits`. */
 enum ctl_exit { CTL_OK = 0, CTL_REFUSED = 1, CTL_USAGE = 2, CTL_UNAVAILABLE = 3, CTL_UNWELL = 4 };
 
 enum { CTL_ERROR_MAX = 1024 };

@@ -633,11 +633,19 @@ static const struct args_option options[] = {
     {"force", .help = "allow a node's address to change, to replace or move a machine"},
     {PLACE_DIR_OPTION},
     {0}};
+static const struct args_exit exits[] = {
+    {CTL_OK, "success"},
+    {CTL_REFUSED, "the change was refused"},
+    {CTL_USAGE, "invalid command line or configuration, or a machine is not suitable"},
+    {CTL_UNAVAILABLE, "the ledger or a machine is not available, or the outcome is unknown"},
+    {CTL_UNWELL, "--ssh: the machines are set up, but a node is unhealthy or lacks history"},
+    {0}};
 const struct args_command cmd_grow = {
     .name = "grow",
     .summary = "Adds machines to the cluster, or replaces a lost one.",
     .run = run,
     .options = options,
+    .exits = exits,
     .notes = "Each new machine runs a node and an edge, with this machine's ports, providers, "
              "operator token and weekly price update. To replace a lost machine, list the new one "
              "instead and add --force.\n\n"
