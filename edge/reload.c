@@ -140,7 +140,7 @@ static void reload(struct edge_reload *r)
     metrics_reloads_count(&r->counts, rc == 0);
     if (rc < 0) {
         base_log(BASE_LOG_ERROR, "reload_failed", BASE_S("cause", text),
-                 BASE_S("hint", "nothing has changed: mend the file and send SIGHUP again"), NULL);
+                 BASE_S("hint", "nothing has changed: fix the file and send SIGHUP again"), NULL);
         return;
     }
     const struct edge_config *fresh = r->generation->config;

@@ -41,7 +41,7 @@ nav:
       - start/concepts.md
       - start/glossary.md
       - guides/from-litellm.md
-  - More rules:
+  - Policies:
       - guides/alerts.md
       - guides/webhooks.md
       - guides/rate-limits.md
@@ -74,7 +74,7 @@ nav:
       - providers/translation.md
       - providers/media.md
       - guides/batches.md
-  - The books:
+  - Accounting:
       - guides/statements.md
       - guides/reconcile.md
       - guides/audit.md
@@ -91,7 +91,7 @@ nav:
       - operate/security.md
       - operate/stolen-secrets.md
       - SECURITY.md
-  - More machines:
+  - Scale:
       - operate/three-machines.md
       - operate/add-edge.md
       - operate/autoscale.md

@@ -100,7 +100,7 @@ static void check_tier(const struct edge_exchange *x, const struct edge_try *t)
     if (*unknown != '\0' && edge_row_with(t, unknown) == NULL)
         base_log_seldom(BASE_LOG_WARN, "unknown_service_tier", x->request.route->provider->name,
                         BASE_S("service_tier", unknown), BASE_S("model", x->request.call.model),
-                        BASE_S("hint", "the model's dearest tier was charged"), NULL);
+                        BASE_S("hint", "the model's most expensive tier was charged"), NULL);
 }
 
 static void tell_uncounted(struct edge_exchange *x, const struct edge_try *t)

@@ -109,7 +109,8 @@ static void fail_by_answer(struct sso_visit *v, int status)
     (void)snprintf(cause, sizeof cause, "the provider's %s answered %d%s%s%s", v->what, status,
                    error[0] != '\0' ? " " : "", error,
                    strcmp(error, "invalid_client") == 0
-                       ? " (client_id or the client's secret is wrong, or has expired)"
+                       ? " (client_id or the client's secret is wrong, or the secret has expired "
+                         "or has special characters that the provider rejects)"
                    : status == 200 ? " without a JSON object"
                                    : "");
     if (strcmp(error, "invalid_grant") == 0)

@@ -115,7 +115,8 @@ static bool find_client(const struct probe_services *s, const struct sso_section
     if (refused)
         probe_print("  FAILED    client          ",
                     "The provider refuses it.\nFix: check client_id, and whether the secret is "
-                    "wrong or has expired.");
+                    "wrong or has expired. Some providers also reject a secret with special "
+                    "characters, such as + or /.");
     else if (down)
         probe_print("  FAILED    client          ", "%s: %s.", at->token, a.why);
     else if (yyjson_equals_str(error, "invalid_grant"))

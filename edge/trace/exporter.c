@@ -54,7 +54,8 @@ void trace_exporter_add(struct trace_exporter *e, const struct otlp_message *spa
     if (span->full || base_buf_add(&e->waiting.bytes, span->bytes, span->n) < 0) {
         trace_spans.n[SPAN_DROPPED]++;
         base_log_seldom(BASE_LOG_WARN, "spans_dropped", "otel",
-                        BASE_S("hint", "the collector is slow or away. Calls go on"), NULL);
+                        BASE_S("hint", "the collector is slow or unreachable. Calls continue"),
+                        NULL);
     } else if (e->waiting.n++ == 0) {
         e->waiting.due_ms = uv_now(e->loop) + GATHER_MS;
     }

@@ -54,5 +54,5 @@ void server_certificates_reload(struct server_certificates *c, struct net_revoke
         base_log(BASE_LOG_INFO, "reloaded", NULL);
     else
         base_log(BASE_LOG_ERROR, "reload_failed", BASE_S("cause", error),
-                 BASE_S("hint", "nothing has changed: mend the file and send SIGHUP again"), NULL);
+                 BASE_S("hint", "nothing has changed: fix the file and send SIGHUP again"), NULL);
 }

@@ -42,8 +42,11 @@ bool admin_no_invitation_mail(const struct proto_courier_row *courier, bool has_
     const char *of_alerts = admin_delivery_text(courier->state, courier->operator);
     if (!of_alerts || proto_courier_serves(courier->state, PROTO_CHANNEL_email))
         return false;
-    (void)snprintf(text, ADMIN_DELIVERY_TEXT, ADMIN_NO_INVITATION_MAIL "%s%s",
-                   strchr(of_alerts, ':'),
-                   has_link ? ". Or give each person the link yourself" : "");
+    const char *alternative = has_link ? ". Or give each person the link yourself" : "";
+    if (courier->state == PROTO_COURIER_no_mail && courier->operator)
+        (void)snprintf(text, ADMIN_DELIVERY_TEXT, ADMIN_NO_MAIL_SERVER "%s", alternative);
+    else
+        (void)snprintf(text, ADMIN_DELIVERY_TEXT, ADMIN_NO_INVITATION_MAIL "%s%s",
+                       strchr(of_alerts, ':'), alternative);
     return true;
 }

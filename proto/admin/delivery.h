@@ -9,6 +9,8 @@
 
 enum { ADMIN_DELIVERY_TEXT = 320 };
 #define ADMIN_NO_INVITATION_MAIL "nothing mails invitations" /* begins that warning */
+/* Replaces that warning for the operator, if only the mail server is missing. */
+#define ADMIN_NO_MAIL_SERVER "Email is not configured. See 'holdfastctl mail --help'"
 
 /* Returns a one-line warning that says what is wrong with the courier, or NULL if nothing is wrong.
  * `courier` is the courier's state (enum proto_courier). If `for_operator` is set, the warning

@@ -137,6 +137,7 @@ test('F20_everybody_is_told_when_nothing_delivers', async (t) => {
     await firing(cluster.nodes.get(1), { HoldfastNoCourier: false });
     await org.add('email', 'ann@example.com', 'ann');
     await assertTold(/email cannot be sent.*set smtp/, 'no mail server is set up');
+    assert.match((await org.ctl('member', 'invite', '--email', 'bo@example.com')).notice, /^Email is not configured.*holdfastctl mail/);
     assert.match(await org.states(), /^(?!unserved)\w+,unserved$/);
     await org.api.ok('channel/delete', { channel: 'ann' });
     assert.equal((await strict()).status, 0);

@@ -101,6 +101,11 @@ test('F80_the_guide_adds_rotates_changes_and_rolls_back', async () => {
     assert.match((await attempt(m, 'apply', 'any.conf', '--dry-run')).stdout, /^\[provider mistral\] price_factor: \(none\) -> 0\.85$/m);
 });
 
+test('provider set shows the changed setting on a terminal', async () => {
+    const { shown } = await talk(['provider', 'set', 'mistral', '--set', 'price_factor=0.8', '--dry-run', '--config', m.dir]);
+    assert.match(shown, /^\[provider mistral\] price_factor: \(none\) -> 0\.8\s/m);
+});
+
 test('F80_a_fallback_gets_calls_only_when_the_first_target_fails', async () => {
     const served = async () => (await (await fetch(`${local}/mock/stats`)).json()).received;
     await follow('azure', 'Azure OpenAI, and Claude on Foundry', `--base-url ${local}/v1 --key-file paid.key`);

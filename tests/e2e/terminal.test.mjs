@@ -109,7 +109,7 @@ test('lists_show_small_costs_states_and_the_ids_that_commands_take', async () =>
     await listed(3);
 
     const budgets = await screen('budget list');
-    assert.match(budgets, /^1 +monthly +org +\$2,000\/month +\$0\.0000[1-9]\d? /m);
+    assert.match(budgets, /^1 +monthly +org +\$2,000\/month +\$0\.0000[1-9]\d? +ok /m);
     assert.match(budgets, /^2 +developers +each member +\$200\/month +- [^]*fullest: ann@acme.example, \$0\.0+[1-9]\d? of \$250/m);
     assert.match(budgets, /refusing since \w{3} \d\d \d\d:\d\d UTC/);
     assert.match(await screen('usage --by key'), /^laptop \(ann@acme.example\) /m);

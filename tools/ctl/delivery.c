@@ -79,7 +79,9 @@ static void await_test(struct ctl *c, const struct proto_uuid *org, uint64_t mar
 static void tell_unmailed(struct ctl *c)
 {
     const char *text = "Not mailed. The notice below says why.";
-    if (!proto_str_contains(admin_text_of(c->out, "notice"), ADMIN_NO_INVITATION_MAIL))
+    const struct proto_str warning = admin_text_of(c->out, "notice");
+    if (!proto_str_contains(warning, ADMIN_NO_INVITATION_MAIL) &&
+        !proto_str_contains(warning, ADMIN_NO_MAIL_SERVER))
         return;
     yyjson_mut_val *link = yyjson_mut_obj_remove_key(c->out, "link");
     yyjson_mut_val *notice = yyjson_mut_obj_remove_key(c->out, "notice");

@@ -59,7 +59,7 @@ enum { EDGE_METRICS_PORT = 9464, NODE_METRICS_PORT = 9465 };
 static void put_metrics(FILE *f, int port)
 {
     fprintf(f,
-            "; figures for Prometheus, without a password: on loopback or a network of your own\n"
+            "; Prometheus metrics. They need no password, so use loopback or a private network.\n"
             ";metrics = 127.0.0.1:%d\n", port);
 }
 
@@ -76,13 +76,13 @@ void init_text_node_at(FILE *f, unsigned i, const char *data)
     fprintf(f,
             "\n"
             "[tls]\n"
-            "; towards the other nodes\n"
+            "; For connections with the other nodes.\n"
             "peer_ca = certs/peer-ca.crt\n"
             "peer_cert = certs/node-%u.pem\n"
-            "; towards edges and tools\n"
+            "; For connections from edges and tools.\n"
             "client_ca = certs/client-ca.crt\n"
             "client_cert = certs/node-%u-client.pem\n"
-            "; certificates that are refused; read again when it changes\n"
+            "; Revoked certificates. The file is reloaded when it changes.\n"
             "revoked = certs/revoked.txt\n",
             i, i);
 }
@@ -144,7 +144,7 @@ static void put_web(FILE *f, unsigned port, bool of_edge)
             off, port);
     if (of_edge)
         fprintf(f,
-                "%slisten = 127.0.0.1:%u\n; seals the addresses of alerts\n%svault = vault.key\n",
+                "%slisten = 127.0.0.1:%u\n; Encrypts alert destinations.\n%svault = vault.key\n",
                 off, port, off);
 }
 
@@ -154,8 +154,8 @@ void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const c
     put_address(f, "listen", p->edge_host, p->edge_port[i - 1]);
     fprintf(f,
             "workers = 1\n"
-            "; What an edge has noted about its calls, for the next start if it dies. The edge\n"
-            "; makes this folder. It holds secrets.\n"
+            "; Records running calls, so that they can be settled after a crash. The edge\n"
+            "; creates this directory. It contains secrets.\n"
             "state_dir = %s\n",
             state_dir);
     if (p->waits_for_holds)
@@ -164,9 +164,9 @@ void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const c
         fprintf(f, "; a non-streaming call waits up to this long while those calls keep finishing\n"
                    "hold_wait_max_ms = 240000\n");
     if (p->shares_providers)
-        fprintf(f, "; opens the providers that all edges share\nproviders_key = providers.key\n");
+        fprintf(f, "; Decrypts the shared providers.\nproviders_key = providers.key\n");
     if (p->spool_dir)
-        fprintf(f, "; where the uploads of batches wait\nspool_dir = %s\n", p->spool_dir);
+        fprintf(f, "; Temporary files for batch uploads.\nspool_dir = %s\n", p->spool_dir);
     put_metrics(f, EDGE_METRICS_PORT);
     fprintf(f, "\n");
     if (p->plain_http)
@@ -188,7 +188,7 @@ void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const c
             "cluster = cluster.conf\n"
             "ca = certs/client-ca.crt\n"
             "cert = certs/edge-%u.pem\n"
-            "; certificates that are refused; read again when it changes\n"
+            "; Revoked certificates. The file is reloaded when it changes.\n"
             "revoked = certs/revoked.txt\n",
             i);
 }
@@ -204,7 +204,7 @@ void init_text_edge(FILE *f, const struct init_plan *p, unsigned i)
 
 void init_text_ctl_head(FILE *f)
 {
-    fprintf(f, "; holdfastctl: how the ledger is reached, and as whom.\n"
+    fprintf(f, "; The ledger connection and credentials for holdfastctl.\n"
                "[ledger]\n"
                "cluster = cluster.conf\n"
                "ca = certs/client-ca.crt\n"
@@ -212,7 +212,7 @@ void init_text_ctl_head(FILE *f)
                "\n"
                "[operator]\n"
                "token_file = operator.token\n"
-               "; seals the addresses of alerts\n"
+               "; Encrypts alert destinations.\n"
                "vault = vault.key\n");
 }
 

@@ -3,6 +3,7 @@
  */
 #include "proto/base/clock.h"
 #include "tools/ctl/provider/provider.h"
+#include "tools/ctl/terminal/answer.h"
 
 #include <inttypes.h>
 #include <unistd.h>
@@ -128,10 +129,12 @@ static const char *value_or_none(yyjson_mut_val *setting, const char *field)
     return value.n > 0 ? value.p : "(none)";
 }
 
-/* The other commands have their changes on the command line. */
+/* `apply` lists the changed settings. So do `set` and `route`, on a terminal. */
 static void print_settings(const struct ctl *c)
 {
-    if (strcmp(admin_text_of(c->out, "summary").p, "apply") != 0)
+    const char *summary = admin_text_of(c->out, "summary").p;
+    const bool edits = strncmp(summary, "set ", 4) == 0 || strncmp(summary, "route ", 6) == 0;
+    if (strcmp(summary, "apply") != 0 && !(edits && terminal_is_used(c)))
         return;
     JSON_EACH (setting, yyjson_mut_obj_get(c->out, "settings_changed"))
         (void)printf("[%s] %s: %s -> %s\n", admin_text_of(setting, "section").p,

@@ -44,11 +44,11 @@ static void print_edge(FILE *f, const struct setup *s)
     if (org[0])
         disk_print(f, "; the owners of this organisation see the providers\noperator_org = %s\n",
                    org);
-    disk_print(f, "; seals the addresses of people and of alerts\n"
+    disk_print(f, "; Encrypts email addresses and alert destinations.\n"
                   "vault = vault.key\n"
                   "\n"
-                  "; Delivers alerts to webhooks. For mail, also of invitations, name a server and "
-                  "a sender.\n"
+                  "; Delivers alerts to webhooks. To send alerts and invitations by email, "
+                  "set smtp and from.\n"
                   "[courier]\n"
                   "token_file = courier.token\n"
                   "vault = vault.key\n"
@@ -60,10 +60,10 @@ static void print_edge(FILE *f, const struct setup *s)
                   "token_file = people.token\n"
                   "; members get a personal key by signing in from a terminal\n"
                   "terminal_sign_in = true\n"
-                  "; whoever invites sees the link. Remove this once mail works\n"
+                  "; Shows invitation links to the inviter. Remove this once email works.\n"
                   "show_links = true\n"
                   "\n"
-                  "; Takes batches, and settles them from their results.\n"
+                  "; Accepts batches, and charges them when their results arrive.\n"
                   "[batches]\n"
                   "token_file = batches.token\n");
     disk_print(f, "%s", s->provider_sections);

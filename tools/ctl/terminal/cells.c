@@ -130,7 +130,7 @@ static const char *state_of_budget(const struct screen *s, yyjson_mut_val *row)
     if (admin_is_true(row, "key_revoked"))
         return "key revoked";
     if (fields_have("unknown too_early", first_of(s, row, "state outlook")))
-        return "too early";
+        return "ok";
     return value_words(s, first_of(s, row, "state outlook")); /* An older node has no state. */
 }
 
