@@ -181,7 +181,7 @@ function edges({ result, at }) {
             reached.filter(({ id }) => id > 1).map(relative)),
         list([
             `**An idle edge** costs the leader ${about(idle_edge_ms ?? NaN)} ms of CPU a second.`,
-            `**A cold edge** that receives ${figure(cold?.calls ?? NaN)} calls at once stalls for up to ${about(cold_stall_ms ?? NaN)} ms.`,
+            `**A cold edge** that receives ${figure(cold?.calls ?? NaN)} calls at once stalls for a median of ${about(cold_stall_ms ?? NaN)} ms.`,
         ]),
     ].filter(Boolean).join('\n\n');
 }
