@@ -105,6 +105,18 @@ static bool may_hold_less(const struct edge_try *t, const struct proto_result *r
            code == PROTO_REQUEST_EXCEEDS_BUDGET || code == PROTO_INSUFFICIENT_CREDIT;
 }
 
+/* Returns the bound that the call gets if the money buys `cover`. A non-streaming call keeps its hold
+ * to the end, and its own bound is usually a framework's huge default. So it leaves a third of the
+ * money to other calls. */
+static int64_t bound_for(const struct edge_try *t, int64_t cover)
+{
+    const int64_t tokens = edge_afford_bound(t->bound, t->call, cover);
+    const int64_t least = own_floor(t);
+    if (least == 0 || tokens < least)
+        return tokens;
+    return MAX(tokens - tokens / 3, least);
+}
+
 /* Tries what is left now, and then what would be left without open holds. */
 static void find_less_output(struct facts *f)
 {
@@ -121,9 +133,8 @@ static void find_less_output(struct facts *f)
     const int64_t money[] = {left < needed ? left : left - (unspent - left) / 2, unspent};
     for (size_t i = 0; i < sizeof money / sizeof *money && money[i] < needed; i++) {
         const int64_t cover = edge_afford_cover(t->bound, needed, money[i]);
-        const int64_t tokens = edge_afford_bound(t->bound, t->call, cover);
         if (f->bound.tokens == 0)
-            f->bound = lower_bound(t, cover, tokens, least_bound(t));
+            f->bound = lower_bound(t, cover, bound_for(t, cover), least_bound(t));
         if (f->piece == 0 && least > 0 && cover >= least && cover < t->bound->max_output)
             f->piece = cover;
     }

@@ -128,18 +128,29 @@ describe('F112 a non-streaming call that open holds keep out', { concurrency: tr
         });
     }
 
-    test('keeps its whole limit within hold_wait_ms, and gets what the free money buys after that', async () => {
+    test('keeps its whole limit within hold_wait_ms, and gets two thirds of the free money after that', async () => {
         const { call, serve, block, remedies } = await orgWith('whole', '5');
         const end = await block('first', WHOLE);
         const patient = call('patient', WHOLE, { edge: EDGE.patient });
         await until('the wait', () => remedies('wait') > 0);
         const hasty = call('hasty', WHOLE);
         const limit = await serve('hasty');
-        assert.ok(limit > holding('2.43') && limit < holding('2.44'), `${limit} tokens`);
+        assert.ok(limit > holding('1.62') && limit < holding('1.63'), `${limit} tokens`);
         assert.deepEqual(await hasty, [200, String(limit)]);
         await end();
         assert.equal(await serve('patient'), WHOLE);
         assert.deepEqual(await patient, [200, null]);
+    });
+
+    test('is served at once beside a call whose own limit was lowered', async () => {
+        const { call, serve, atProvider } = await orgWith('beside', '2');
+        const lowered = call('lowered', WHOLE, { edge: EDGE.off });
+        await until('the lowered call at the provider', () => atProvider('lowered'));
+        const small = call('small', FLOOR, { edge: EDGE.off });
+        assert.equal(await Promise.race([serve('small'), small]), FLOOR);
+        assert.deepEqual(await small, [200, null]);
+        const limit = await serve('lowered');
+        assert.deepEqual(await lowered, [200, String(limit)]);
     });
 
     test('waits for the whole default limit if it has none, and not for the first scrap of money', async () => {
