@@ -38,6 +38,7 @@ static const struct edge_token_counter openai_content = {
     .close = "}",
     .model_prefix = "",
     .result = "input_tokens",
+    .is_partial = true,
 };
 static const struct edge_token_counter gemini = {
     .action = ":countTokens",
@@ -59,7 +60,7 @@ static const struct edge_token_counter gemini_content = {
     .open = "{",
     .close = "}",
     .result = "totalTokens",
-    .lacks_tools = true,
+    .is_partial = true,
 };
 static const struct edge_token_counter bedrock = {
     .open = "{\"input\":{\"invokeModel\":{\"body\":\"",
@@ -288,7 +289,7 @@ bool edge_counter_write(const struct edge_token_counter *counter, const struct e
         return false;
     if (counter->model_prefix != NULL && !put_model(counter, model, out))
         return false;
-    if (counter == &gemini_content || counter == &openai_content) {
+    if (counter->is_partial) {
         int64_t counted_bytes;
         if (!put_content(counter, call, body, out, &counted_bytes))
             return false;

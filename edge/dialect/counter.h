@@ -22,7 +22,7 @@ struct edge_token_counter {
     const char *open, *close; /* The texts around those fields. */
     const char *model_prefix; /* It stands before the model's name. NULL: the body has no model. */
     const char *result;       /* The field of the response that has the count. */
-    bool lacks_tools;         /* It does not get the call's tools, which keep their bound. */
+    bool is_partial;          /* It gets only that content, and the other bytes keep their bound. */
     bool refuses_search;      /* It refuses a request with the tool for web search. */
 };
 

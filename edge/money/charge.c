@@ -60,13 +60,13 @@ static int64_t with_rounds(const struct edge_try *t, const struct edge_answer *a
     return edge_call_hosted_input(&begun, first, written, t->bound->window);
 }
 
-/* A count of the text alone still has a token for each byte of the tools. */
+/* A partial count has a token for each other byte, so an estimate may be nearer to the bill. */
 static bool has_exact_count(const struct edge_try *t)
 {
     if (t->count.tokens == 0)
         return false;
     const struct edge_token_counter *counter = edge_counter_of(t->call, t->route);
-    return counter == NULL || !counter->lacks_tools;
+    return counter == NULL || !counter->is_partial;
 }
 
 /* Returns the input of the first round. A client could make its text look cheaper than it is, so it
