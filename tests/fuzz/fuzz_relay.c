@@ -182,6 +182,9 @@ static struct edge_context *context(void)
     static uv_loop_t loop = {.time = 1000000}; /* It only tells the time. */
     static struct edge_context ctx = {
         .config = &config, .loop = &loop, .memory = &memory, .metrics = &metrics};
+    if (ctx.billed == NULL)
+        ctx.billed = edge_billed_new(1);
+    FUZZ_HOLDS(ctx.billed != NULL);
     return &ctx;
 }
 
@@ -252,6 +255,7 @@ static void begin_call(struct edge_exchange *x, unsigned api, unsigned upstream)
     if ((client.options & LOWERED) != 0)
         x->money.constraints.wanted_nanos = x->money.constraints.output = x->money.bound.max_output;
     read_request(x, &apis[api]);
+    x->money.bound.tells_context = x->request.call.stores;
     x->upstream = api < TRANSLATED_APIS ? apis[upstream].dialect : x->request.call.dialect;
     if ((client.options & GUARDED) != 0)
         guard_request(x);
@@ -380,6 +384,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     exchange_close_reply(&x->reply);
     edge_call_close(&x->request.call);
     base_buf_close(&x->tail.events);
+    base_buf_close(&x->turns.new_sizes);
     base_buf_close(&client.body);
     exchange_forget_outage(x);
     free(x->plan.failure);
