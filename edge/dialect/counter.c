@@ -26,7 +26,7 @@ static const struct edge_token_counter anthropic = {
 static const struct edge_token_counter openai = {
     .path = "/responses/input_tokens",
     .fields = FIELDS("input", "instructions", "tools", "tool_choice", "parallel_tool_calls",
-                     "personality", "reasoning", "text", "truncation"),
+                     "personality", "previous_response_id", "reasoning", "text", "truncation"),
     .open = "{",
     .close = "}",
     .model_prefix = "",
@@ -106,7 +106,7 @@ const struct edge_token_counter *edge_counter_of(const struct edge_call *call,
         return &gemini_content;
     const bool names_stored = call->previous[0] != '\0' || call->kept_item[0] != '\0';
     if (upstream->schema == EDGE_SCHEMA_RESPONSES && (p->counters & EDGE_COUNTS_RESPONSES) != 0)
-        return names_stored ? &openai_content : &openai;
+        return names_stored && !call->counts_ids ? &openai_content : &openai;
     if (upstream->schema == EDGE_SCHEMA_CHAT)
         return counter_of_chat(p);
     if (upstream->schema != EDGE_SCHEMA_MESSAGES || (p->counters & EDGE_COUNTS_MESSAGES) == 0)

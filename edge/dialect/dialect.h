@@ -186,6 +186,8 @@ struct edge_call {
     char previous[PROTO_NAME_MAX + 1];
     char kept_item[PROTO_NAME_MAX + 1]; /* the same for the last item that the provider looks up */
     char compared[PROTO_NAME_MAX + 1];  /* the same for comparison_response_id */
+    /* The edge lacks the size of such an item, so the provider's counter gets the call's ids. */
+    bool counts_ids;
     bool stores; /* the provider keeps the answer, so that later calls can go on from it */
     bool diagnoses;        /* It asks for cache diagnostics: diagnostics.h. */
     bool owns_diagnosed;   /* The message that it names there is the caller's own. */

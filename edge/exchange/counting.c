@@ -32,8 +32,9 @@ static bool write_request(struct edge_exchange *x, struct edge_scanner *scanner)
     struct base_buf joined = {0};
     (void)scanner;
     const struct proto_str body = forwarded_body(x, &joined);
-    const bool ok = body.n > 0 && exchange_counter_write(&x->counter, &x->request, body,
-                                                         x->money.bound.stored_tokens);
+    const int64_t stored_tokens = edge_bound_beside_count(&x->money.bound, &x->request.call);
+    const bool ok =
+        body.n > 0 && exchange_counter_write(&x->counter, &x->request, body, stored_tokens);
     base_buf_close(&joined);
     return ok;
 }

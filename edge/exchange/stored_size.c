@@ -300,6 +300,14 @@ static void inherit_grounding(struct edge_exchange *x)
         call->parts.by_maps = true;
 }
 
+/* The bounds in the ids of items add up to many times the conversation, for as long as it lasts.
+ * OpenAI's counter reads stored items, but that of another server may skip them. */
+static bool is_counted_by_id(const struct edge_exchange *x, struct proto_str item_id)
+{
+    const struct edge_provider_kind *kind = x->request.route->provider->kind;
+    return (kind->counters & EDGE_COUNTS_RESPONSES) != 0 && known_size(x, tag_of(item_id)) == 0;
+}
+
 int64_t exchange_stored_tokens(struct edge_exchange *x)
 {
     int64_t tokens = 0;
@@ -311,8 +319,11 @@ int64_t exchange_stored_tokens(struct edge_exchange *x)
         hold_window(&call->parts, call->dialect->previous_field);
     JSON_EACH_ITEM (item, yyjson_obj_get(call->root, "input")) {
         const struct proto_str id = kept_id(call, item);
-        if (id.n > 0 && !add_context(x, id, &tokens))
+        if (id.n == 0)
+            continue;
+        if (!add_context(x, id, &tokens))
             hold_window(&call->parts, ITEM);
+        call->counts_ids |= is_counted_by_id(x, id);
     }
     if (call->parts.windows > 0 && call->parts.outside)
         return 0;

@@ -160,6 +160,13 @@ static inline int64_t edge_bound_held_input(const struct edge_bound *b)
     return edge_cover_input(&b->cover);
 }
 
+/* Returns the tokens of stored context that a count of the call lacks. */
+static inline int64_t edge_bound_beside_count(const struct edge_bound *b,
+                                              const struct edge_call *call)
+{
+    return call->counts_ids ? 0 : b->stored_tokens;
+}
+
 /* Returns whether the provider gets an output bound that the edge has chosen. */
 static inline bool edge_bound_is_own(const struct edge_bound *b, const struct edge_call *call)
 {

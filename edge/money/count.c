@@ -55,6 +55,6 @@ void edge_counts_take(struct edge_counts *counts, int64_t tokens)
 
 bool edge_count_is_wanted(const struct edge_try *t, const struct edge_answer *a)
 {
-    const int64_t countable = t->bound->round_input - t->bound->stored_tokens;
+    const int64_t countable = t->bound->round_input - edge_bound_beside_count(t->bound, t->call);
     return countable > EDGE_COUNT_LEAST && edge_hold_may_count(t) && !edge_answer_has_input(t, a);
 }

@@ -408,7 +408,7 @@ static int64_t countable_nanos(const struct edge_try *t)
         return 0;
     /* After an edit, the earlier bill may be for more than the request's bytes, and shows nothing. */
     const int64_t known = b->billed.bound <= b->round_input ? b->billed.known : 0;
-    const int64_t unknown = MAX(b->round_input - known - b->stored_tokens, 0);
+    const int64_t unknown = MAX(b->round_input - known - edge_bound_beside_count(b, t->call), 0);
     return (int64_t)((__int128)b->cover.input_nanos * unknown / b->round_input);
 }
 

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
-import { Tenant, UNIT, importPrices, nanos, priced, readLog, settlements } from './lib/tenant.mjs';
+import { Tenant, UNIT, edgesReady, importPrices, nanos, priced, readLog, settlements } from './lib/tenant.mjs';
 
 const OUTPUT = 100;
 const QUESTION = 10;
@@ -24,10 +24,14 @@ let writeInstead;
 
 const event = (data) => `data: ${JSON.stringify(data)}\n\n`;
 
-function eventsOf(path, body) {
+function storedTokens(body) {
     const items = Array.isArray(body.input) ? body.input : [];
     const ids = [body.previous_response_id, body.previous_interaction_id, ...items.map(({ id }) => id)];
-    const input = ids.reduce((sum, id) => sum + (sizes.get(id) ?? 0), QUESTION);
+    return ids.reduce((sum, id) => sum + (sizes.get(id) ?? 0), 0);
+}
+
+function eventsOf(path, body) {
+    const input = storedTokens(body) + QUESTION;
     const [id, item] = [`resp_${sizes.size}`, `msg_${sizes.size}`];
     sizes.set(id, input + OUTPUT).set(item, OUTPUT);
     if (path.endsWith('/interactions')) {
@@ -40,7 +44,7 @@ function eventsOf(path, body) {
 const provider = createServer(async (request, response) => {
     const body = await json(request);
     if (request.url.endsWith('/input_tokens')) {
-        const tokens = Math.ceil(JSON.stringify(body.input).length / 4);
+        const tokens = Math.ceil(JSON.stringify(body.input).length / 4) + storedTokens(body);
         return response.setHeader('content-type', 'application/json').end(JSON.stringify({ input_tokens: tokens }));
     }
     response.setHeader('content-type', 'text/event-stream');
@@ -61,6 +65,7 @@ for (const n of [1, 2, 3, STRANGER]) {
     writeFileSync(conf, `${readFileSync(conf, 'utf8').replace('[edge]\n', `$&providers_key = ${n}.key\n`)}
 [provider gpt]
 kind = openai
+count_input = all
 base_url = ${url}/v1
 api_key_env = PROVIDER_KEY
 [provider google]
@@ -138,10 +143,10 @@ for (const [name, form] of Object.entries(FORMS)) {
         assert.ok((await org.quiet()).usage_nanos > 20 * billOf(4));
     });
 
-    test(`F112 ${name}: a broken turn is charged about its input, or its ids' bounds at an edge without notes`, async () => {
+    test(`F112 ${name}: a broken turn is charged about its input, and at most one id's bound at an edge without notes`, async () => {
         const { org, send } = await clientWith('50');
         const answers = await converse(send, form, 10);
-        for (const [edge, least, most] of [[3, 10 * OUTPUT, 2500], [STRANGER, 16_384, 200_000]]) {
+        for (const [edge, least, most] of [[3, 10 * OUTPUT, 2500], [STRANGER, 10 * OUTPUT, 20_000]]) {
             writeInstead = (response) => response.write(event({ type: 'response.output_text.delta', delta: 'Well' }), () => response.destroy());
             await (await send(edge, path, next(answers))).text();
             const input = await lastInput(org);
@@ -149,6 +154,20 @@ for (const [name, form] of Object.entries(FORMS)) {
         }
     });
 }
+
+test('F112 a conversation with items fits a small budget after a restart of the leader and the edge', async () => {
+    const { send } = await clientWith('0.70');
+    const [path, next] = FORMS.item_reference;
+    const answers = await converse(send, FORMS.item_reference, 12);
+    await cluster.endEdge(2);
+    await cluster.endNode(1);
+    await cluster.startNode(1);
+    await cluster.startEdge(2);
+    await edgesReady(cluster);
+    const response = await send(2, path, next(answers));
+    assert.equal(response.status, 200, await response.text());
+    assert.equal(response.headers.get('x-holdfast-max-output'), '16384');
+});
 
 test('F112 a chat that a silent ledger cuts is charged its counted input', async () => {
     const { org, send } = await clientWith('5');

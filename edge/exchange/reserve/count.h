@@ -36,7 +36,7 @@ struct exchange_counter {
 /* These three return false if the count has failed. */
 bool exchange_counter_begin(struct exchange_counter *c, const struct edge_request *r,
                             uint64_t now_ms);
-/* `body` is what the provider would get. The call refers to stored_tokens of stored context. */
+/* `body` is what the provider would get. The count gets stored_tokens of stored context added. */
 bool exchange_counter_write(struct exchange_counter *c, const struct edge_request *r,
                             struct proto_str body, int64_t stored_tokens);
 /* `request` has only the header fields. */
