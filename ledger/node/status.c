@@ -263,6 +263,8 @@ static void put_grave_risks(struct filling *f)
     const struct risk_facts *risks = &f->risks;
     if (risks->missing_edge)
         put_fact(f, RISK_FACT_MISSING_EDGE, 1, "");
+    else if (risks->local_edge)
+        put_fact(f, RISK_FACT_LOCAL_EDGE, 1, "");
     if (risks->damaged_state)
         put_fact(f, RISK_FACT_DAMAGED_STATE, 1, "");
     if (risks->damaged_log)

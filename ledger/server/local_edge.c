@@ -64,7 +64,7 @@ static bool is_masked(const char *unit)
 
 /* An edge is expected if whatever starts the node would also start an edge: systemd if the unit is
  * enabled, and `holdfastctl run` if edge.conf exists. */
-static bool is_expected(const struct node_config *config)
+bool local_edge_is_expected(const struct node_config *config)
 {
     char path[PATH_MAX];
     (void)snprintf(path, sizeof path, "%s", config->cluster_file);
@@ -76,8 +76,7 @@ static bool is_expected(const struct node_config *config)
     return exists(dir, "edge.conf");
 }
 
-bool local_edge_is_missing(const struct local_edge *edge, const struct node_config *config)
+bool local_edge_is_running(const struct local_edge *edge)
 {
-    const bool is_running = edge->connections > 0 && base_mono_ms() < edge->heard_ms + SILENT_MS;
-    return !is_running && is_expected(config);
+    return edge->connections > 0 && base_mono_ms() < edge->heard_ms + SILENT_MS;
 }

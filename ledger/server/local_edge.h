@@ -26,7 +26,9 @@ struct local_edge {
 /* Takes every request on the client port, and labels the connections of the local edge. */
 void local_edge_on_request(struct local_edge *edge, uint32_t node, const struct request *r);
 void local_edge_on_closed(struct local_edge *edge, uint64_t label);
-/* Returns false if this machine is not configured to run an edge. */
-bool local_edge_is_missing(const struct local_edge *edge, const struct node_config *config);
+/* Returns whether this machine is configured to run an edge. */
+bool local_edge_is_expected(const struct node_config *config);
+/* A draining edge may still count as running, so `status` also asks the leader. */
+bool local_edge_is_running(const struct local_edge *edge);
 
 #endif

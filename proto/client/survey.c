@@ -106,6 +106,8 @@ static bool read_risk(struct risk_facts *risks, const struct proto_fact *f)
         risks->local_backup = true;
     } else if (proto_str_is(f->name, RISK_FACT_MISSING_EDGE)) {
         risks->missing_edge = true;
+    } else if (proto_str_is(f->name, RISK_FACT_LOCAL_EDGE)) {
+        risks->local_edge = true;
     } else if (proto_str_is(f->name, RISK_FACT_DAMAGED_STATE)) {
         risks->damaged_state = true;
     } else if (proto_str_is(f->name, RISK_FACT_DAMAGED_LOG)) {

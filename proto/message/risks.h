@@ -7,6 +7,7 @@
  *   missed_node   An edge cannot reach this other node, and so could not tell the leader. The text
  *                 is the edge's line about that.
  *   missing_edge  The machine of this node should run an edge, but the node does not hear from it.
+ *   local_edge    It should run an edge, and the node hears from one, which may be draining.
  *   repaired_state, repaired_log  the time of a repair in the last RISK_REPAIR_DAYS days
  *   damaged_state, damaged_log    That part is marked as damaged, and the next start repairs it.
  *   log_gap       the oldest entry that the log has lost to damage
@@ -20,6 +21,7 @@
 #define RISK_FACT_UPGRADED "upgraded"
 #define RISK_FACT_MISSED_NODE "missed_node"
 #define RISK_FACT_MISSING_EDGE "missing_edge"
+#define RISK_FACT_LOCAL_EDGE "local_edge"
 #define RISK_FACT_REPAIRED_STATE "repaired_state"
 #define RISK_FACT_REPAIRED_LOG "repaired_log"
 #define RISK_FACT_DAMAGED_STATE "damaged_state"
@@ -39,7 +41,7 @@ struct risk_repair {
 /* All zero: there is no risk. */
 struct risk_facts {
     bool local_backup;
-    bool missing_edge;
+    bool missing_edge, local_edge;
     bool damaged_state, damaged_log;
     uint64_t log_gap;
     struct risk_repair repairs[RISK_REPAIRS_MAX];

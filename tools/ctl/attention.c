@@ -11,6 +11,7 @@
 #include "proto/message/added_edges.h"
 #include "proto/message/tries.h"
 #include "proto/text/printed.h"
+#include "proto/text/str.h"
 #include "tools/ctl/nodes.h"
 #include "tools/ctl/terminal/answer.h"
 
@@ -113,6 +114,40 @@ static bool is_surveyed(const struct attention_list *list, const struct proto_at
     }
 }
 
+static bool takes_calls(const struct proto_edge_row *edge)
+{
+    return edge->state == PROTO_EDGE_serving || edge->state == PROTO_EDGE_not_ready;
+}
+
+/* A node also hears from a draining edge, so only the leader's reports show that its port is
+ * closed. */
+static void add_draining_machines(struct ctl *c, const struct survey_node *nodes, unsigned n,
+                                  struct attention_list *list)
+{
+    bool drains[LEDGER_NODES_MAX] = {0}, serves[LEDGER_NODES_MAX] = {0};
+    char name[PROTO_NAME_MAX];
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_edges, NULL);
+    while (next_row(&at)) {
+        for (unsigned i = 0; i < n; i++) {
+            (void)snprintf(name, sizeof name, "edge-%u", (unsigned)nodes[i].id);
+            if (!proto_str_is(at.row.edges.certificate, name))
+                continue;
+            drains[i] = drains[i] || at.row.edges.state == PROTO_EDGE_draining;
+            serves[i] = serves[i] || takes_calls(&at.row.edges);
+        }
+    }
+    if (ctl_done(&at) != CTL_OK)
+        return;
+    for (unsigned i = 0; i < n; i++) {
+        (void)snprintf(name, sizeof name, "%u", (unsigned)nodes[i].id);
+        if (nodes[i].risks.local_edge && drains[i] && !serves[i])
+            attention_say(list, ATTENTION_missing_edge, name, 0,
+                          "Wait until an edge serves on that machine before you restart another "
+                          "one.",
+                          "The edge on machine %s is missing: it is shutting down.", name);
+    }
+}
+
 void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool leader_answers,
                        const struct net_expiry *expiry, struct attention_list *list)
 {
@@ -130,6 +165,8 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
         attention_say(list, ATTENTION_level, "", 0,
                       "Try again. If the leader runs a version before 0.14.0, upgrade it.",
                       "The leader has not said what needs attention.");
+    else if (leader != NULL)
+        add_draining_machines(c, nodes, n, list);
     for (unsigned i = 0; i < of_leader.n; i++) {
         const struct proto_attention_row row = attention_row(&of_leader, i);
         if (!is_surveyed(list, &row))
@@ -190,9 +227,24 @@ __attribute__((format(printf, 3, 4))) static void say(struct ctl *c, yyjson_mut_
     yyjson_mut_arr_add_strcpy(c->doc, list, text);
 }
 
+/* Returns whether the edge is an old process, whose port another process has taken over. */
+static bool is_replaced(struct ctl *c, const struct proto_edge_row *edge)
+{
+    bool found = false;
+    if (edge->state != PROTO_EDGE_draining)
+        return false;
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_edges, NULL);
+    while (!found && next_row(&at))
+        found = takes_calls(&at.row.edges) && proto_str_eq(at.row.edges.name, edge->name);
+    (void)ctl_done(&at);
+    return found;
+}
+
 static void edge_json(struct ctl *c, yyjson_mut_val *to, const struct proto_edge_row *edge)
 {
     admin_edge_write(c->doc, to, edge, NULL);
+    if (is_replaced(c, edge))
+        out_bool(c, to, "old_process", true);
     if (edge->key_id.n > 0) {
         out_str(c, to, "certificate", edge->certificate);
         out_str(c, to, "key_id", edge->key_id);
@@ -218,6 +270,8 @@ static void edge_out(struct ctl *c, yyjson_mut_val *list, const struct proto_edg
     else if (edge->state == PROTO_EDGE_lost)
         say(c, list, "%.*s did not sign off; last report at %.19sZ", (int)edge->name.n,
             edge->name.p, proto_timestamp(edge->seen_us).text);
+    else if (terminal_is_used(c) && is_replaced(c, edge))
+        say(c, list, "%.*s draining (old process)", (int)edge->name.n, edge->name.p);
     else
         say(c, list, "%.*s %s", (int)edge->name.n, edge->name.p,
             proto_edge_state_name(edge->state));
