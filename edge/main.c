@@ -2,7 +2,8 @@
  * holdfast-edge: command line, workers, signals. The main thread reads the configuration, starts
  * one worker for each core, and waits for their end. A thread of its own waits for signals: the
  * first SIGTERM or SIGINT drains the workers, a second one ends them at once; SIGHUP reads the
- * revoked keys again, and asks for a reload (reload.h).
+ * revoked keys again, and asks for a reload (reload.h). A supervisor's reload may instead replace
+ * the process (proto/base/hand_over.h).
  */
 #include "edge/admin/port.h"
 #include "edge/base/metrics.h"
@@ -11,6 +12,9 @@
 #include "edge/cost/billed.h"
 #include "edge/courier/courier.h"
 #include "edge/fetch/outbound.h"
+#include "edge/handover/identity.h"
+#include "edge/handover/incumbent.h"
+#include "edge/handover/successor.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/refusals.h"
 #include "edge/probe/authorities.h"
@@ -27,10 +31,12 @@
 #include "edge/trace/exporter.h"
 #include "edge/worker.h"
 #include "proto/args/args.h"
+#include "proto/base/clock.h"
 #include "proto/base/descriptors.h"
 #include "proto/base/log.h"
 #include "proto/base/started.h"
 #include "proto/client/recall.h"
+#include "proto/http/listeners.h"
 #include "proto/http/server.h"
 #include "proto/http/server_tls.h"
 #include "proto/metrics/port.h"
@@ -62,6 +68,11 @@ struct edge {
     struct edge_journal *journal;   /* NULL: nothing is noted */
     struct edge_recovery *recovery; /* NULL: no edge has died here */
     struct courier *courier;        /* NULL: this edge delivers no alerts */
+    char identity[HANDOVER_TEXT_MAX];
+    struct handover_successor *successor; /* NULL: no reload has started this process */
+    struct handover_incumbent incumbent;
+    pthread_mutex_t ending; /* It orders a signal to stop and a retirement. */
+    bool retired;
 };
 
 static unsigned worker_count(const struct edge_config *config)
@@ -156,6 +167,15 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
     return config->web.host[0] != '\0' ? edge_worker_serve_web(edge->workers[0], error) : 0;
 }
 
+/* The old process may have had more workers, and so more sockets. */
+static int share_spare_listeners(struct edge *edge)
+{
+    int rc = 1;
+    for (unsigned i = 0; rc == 1; i++)
+        rc = edge_worker_take_spare(edge->workers[i % edge->n_workers]);
+    return rc;
+}
+
 static void write_metrics(void *arg, struct metrics_text *t)
 {
     struct edge *edge = arg;
@@ -181,8 +201,9 @@ static int open_metrics(struct edge *edge, char error[BASE_CONF_ERROR])
     const struct edge_config *config = edge->config;
     if (config->metrics_host[0] == '\0')
         return 0;
-    return metrics_port_new(&edge->port, config->metrics_host, config->metrics_port,
-                            config->share_port, write_metrics, edge, error);
+    const bool waits = config->share_port || http_listeners_have_port(config->metrics_port);
+    return metrics_port_new(&edge->port, config->metrics_host, config->metrics_port, waits,
+                            write_metrics, edge, error);
 }
 
 /* An edge that cannot use its state_dir serves all the same. */
@@ -197,7 +218,32 @@ static void open_journal(struct edge *edge)
     }
     for (unsigned i = 0; i < edge->n_workers; i++)
         edge_worker_use_journal(edge->workers[i], edge_journal_part(edge->journal, i));
-    struct edge_leftover *leftovers = edge_leftover_find(dir);
+}
+
+static void stop_recovery(struct edge *edge)
+{
+    if (edge->recovery == NULL)
+        return;
+    edge_recovery_stop(edge->recovery);
+    edge_recovery_join(edge->recovery);
+    edge->recovery = NULL;
+}
+
+/* Works off the journals in state_dir, and in `other_dir` unless that is "". A recovery that is
+ * still under way begins again. */
+static void recover_journals(void *arg, const char *other_dir)
+{
+    struct edge *edge = arg;
+    struct edge_leftover *leftovers = NULL, **end = &leftovers;
+    char error[BASE_CONF_ERROR];
+    stop_recovery(edge);
+    if (edge->journal != NULL)
+        leftovers = edge_leftover_find(edge->config->state_dir);
+    while (*end != NULL)
+        end = &(*end)->next;
+    if (other_dir[0] != '\0' &&
+        (edge->journal == NULL || strcmp(other_dir, edge->config->state_dir) != 0))
+        *end = edge_leftover_find(other_dir);
     if (leftovers != NULL &&
         edge_recovery_start(&edge->recovery, edge->config, leftovers, error) < 0)
         base_log(BASE_LOG_WARN, "no_recovery", BASE_S("cause", error), NULL);
@@ -205,10 +251,7 @@ static void open_journal(struct edge *edge)
 
 static void close_journal(struct edge *edge)
 {
-    if (edge->recovery != NULL) {
-        edge_recovery_stop(edge->recovery);
-        edge_recovery_join(edge->recovery);
-    }
+    stop_recovery(edge);
     edge_journal_free(edge->journal);
 }
 
@@ -218,17 +261,86 @@ static void say_ready(const struct edge *edge)
     printf("ready address=%s://%s%s%s:%u\n", edge->config->tls_cert != NULL ? "https" : "http",
            six ? "[" : "", edge->config->host, six ? "]" : "", edge_worker_port(edge->workers[0]));
     fflush(stdout);
-    base_started_notify();
+    if (edge->successor == NULL)
+        base_started_notify();
 }
 
-static void drain_all(struct edge *edge)
+static void end_service(struct edge *edge, void (*end_worker)(struct edge_worker *w))
 {
     edge_reload_stop(&edge->reload);
     for (unsigned i = 0; i < edge->n_workers; i++)
-        edge_worker_drain(edge->workers[i]);
+        end_worker(edge->workers[i]);
     if (edge->courier != NULL)
         courier_stop(edge->courier);
 }
+
+/* systemd sends an old process a second SIGTERM as soon as the main process has ended. */
+static void drain_all(struct edge *edge, int number)
+{
+    pthread_mutex_lock(&edge->ending);
+    const bool is_repeated = edge->retired && edge->incumbent.is_stopping && number == SIGTERM;
+    edge->incumbent.is_stopping = true;
+    if (!is_repeated)
+        end_service(edge, edge_worker_drain);
+    pthread_mutex_unlock(&edge->ending);
+}
+
+/* ---- hand-over ---- */
+
+static void on_retire(void *arg)
+{
+    struct edge *edge = arg;
+    base_log(BASE_LOG_INFO, "retiring", BASE_I("pid", getpid()), NULL);
+    pthread_mutex_lock(&edge->ending);
+    edge->retired = true;
+    end_service(edge, edge_worker_retire);
+    pthread_mutex_unlock(&edge->ending);
+    metrics_port_free(edge->port);
+    edge->port = NULL;
+}
+
+static int offer_hand_over(struct edge *edge)
+{
+    struct handover_incumbent *in = &edge->incumbent;
+    in->config = edge->config;
+    in->identity = edge->identity;
+    in->workers = edge->metrics;
+    in->n_workers = edge->n_workers;
+    in->reloads = &edge->reload.counts;
+    in->on_retire = on_retire;
+    in->on_ended = recover_journals;
+    in->arg = edge;
+    if (edge->successor != NULL) {
+        memcpy(in->old, edge->successor->old, sizeof in->old);
+        in->n_old = edge->successor->n_old;
+    }
+    return handover_incumbent_start(in);
+}
+
+/* The leader should know this process before the old one reports that it drains. Otherwise,
+ * `status` would find no serving edge for a moment. */
+static void activate_workers(struct edge *edge)
+{
+    enum { WAIT_MS = 2000, LOOK_US = 5000 };
+    const uint64_t until_ms = base_mono_ms() + WAIT_MS;
+    http_listeners_end_standby();
+    for (unsigned i = 0; i < edge->n_workers; i++)
+        edge_worker_activate(edge->workers[i]);
+    for (unsigned i = 0; i < edge->n_workers; i++)
+        while (!edge_worker_is_active(edge->workers[i]) && base_mono_ms() < until_ms)
+            (void)usleep(LOOK_US);
+}
+
+static bool take_over(struct edge *edge, char error[BASE_CONF_ERROR])
+{
+    if (!handover_await_workers(edge->successor, edge->metrics, edge->n_workers, error) ||
+        !handover_commit(edge->successor, error))
+        return false;
+    activate_workers(edge);
+    return true;
+}
+
+/* ---- the process ---- */
 
 static sigset_t awaited_signals(void)
 {
@@ -264,7 +376,7 @@ static void *wait_for_signals(void *arg)
             base_log(BASE_LOG_INFO, "draining", BASE_I("signal", number),
                      BASE_I("drain_delay_ms", edge->config->drain_delay_ms),
                      BASE_I("drain_timeout_ms", edge->config->drain_timeout_ms), NULL);
-            drain_all(edge);
+            drain_all(edge, number);
         } else {
             net_revoked_refresh(edge->config->ledger.revoked, number == SIGHUP);
             recall_save(edge->config->ledger.recall);
@@ -287,6 +399,7 @@ static unsigned join(struct edge *edge, pthread_t waiter)
         abandoned += edge_worker_join(edge->workers[i]);
     pthread_cancel(waiter); /* a late signal must not find a freed worker */
     pthread_join(waiter, NULL);
+    handover_incumbent_stop(&edge->incumbent);
     recall_save(edge->config->ledger.recall);
     metrics_port_free(edge->port);
     for (unsigned i = 0; i < edge->n_workers; i++) {
@@ -301,6 +414,46 @@ static unsigned join(struct edge *edge, pthread_t waiter)
     return abandoned;
 }
 
+/* Threads may be running, so a successor ends without freeing anything. */
+static int fail_to_start(struct edge *edge, const char *error)
+{
+    if (edge->successor == NULL)
+        return fail(error);
+    handover_give_up(edge->successor, error);
+    handover_report(edge->successor, fail(error));
+    _exit(EXIT_FAILURE);
+}
+
+/* Returns NULL, or the cause of a failure. */
+static const char *start(struct edge *edge, const char *path, char error[BASE_CONF_ERROR])
+{
+    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
+        return "libcurl cannot be initialised";
+    edge_reload_init(&edge->reload);
+    edge->reload.config = edge->config;
+    if (open_workers(edge, error) < 0 || share_spare_listeners(edge) < 0 ||
+        open_metrics(edge, error) < 0)
+        return error;
+    open_journal(edge);
+    for (unsigned i = 0; i < edge->n_workers; i++)
+        if (edge_worker_start(edge->workers[i]) < 0)
+            return "a thread cannot be started";
+    if (edge->config->courier.enabled &&
+        courier_start(&edge->courier, &edge->config->courier, &edge->config->tokens[EDGE_COURIER],
+                      &edge->config->link, error) < 0)
+        return error;
+    edge->reload.path = path;
+    edge->reload.courier = edge->courier;
+    edge->reload.workers = edge->workers;
+    edge->reload.n_workers = edge->n_workers;
+    if (edge_reload_start(&edge->reload) < 0)
+        return "a thread cannot be started";
+    if (edge->successor != NULL && !take_over(edge, error))
+        return error;
+    recover_journals(edge, "");
+    return NULL;
+}
+
 static int serve(struct edge *edge, const char *path)
 {
     char error[BASE_CONF_ERROR] = "no memory";
@@ -308,27 +461,13 @@ static int serve(struct edge *edge, const char *path)
     pthread_t waiter;
     signal(SIGPIPE, SIG_IGN);
     pthread_sigmask(SIG_BLOCK, &set, NULL); /* before any thread: only the waiter takes them */
-    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
-        return fail("libcurl cannot be initialised");
-    edge_reload_init(&edge->reload);
-    edge->reload.config = edge->config;
-    if (open_workers(edge, error) < 0 || open_metrics(edge, error) < 0)
-        return fail(error);
-    open_journal(edge);
-    for (unsigned i = 0; i < edge->n_workers; i++)
-        if (edge_worker_start(edge->workers[i]) < 0)
-            return fail("a thread cannot be started");
-    if (edge->config->courier.enabled &&
-        courier_start(&edge->courier, &edge->config->courier, &edge->config->tokens[EDGE_COURIER],
-                      &edge->config->link, error) < 0)
-        return fail(error);
-    edge->reload.path = path;
-    edge->reload.courier = edge->courier;
-    edge->reload.workers = edge->workers;
-    edge->reload.n_workers = edge->n_workers;
-    if (edge_reload_start(&edge->reload) < 0 ||
-        pthread_create(&waiter, NULL, wait_for_signals, edge) != 0)
-        return fail("a thread cannot be started");
+    const char *cause = start(edge, path, error);
+    if (cause != NULL)
+        return fail_to_start(edge, cause);
+    if (offer_hand_over(edge) < 0 || pthread_create(&waiter, NULL, wait_for_signals, edge) != 0)
+        return fail_to_start(edge, "a thread cannot be started");
+    if (edge->successor != NULL)
+        handover_finish(edge->successor);
     say_ready(edge);
     unsigned abandoned = join(edge, waiter);
     base_log(BASE_LOG_INFO, "ended", BASE_I("abandoned_holds", abandoned), NULL);
@@ -341,34 +480,40 @@ static int serve(struct edge *edge, const char *path)
 
 /* ---- the command line ---- */
 
+static int reject_config(struct edge *edge, const struct args *args, const char *cause)
+{
+    if (edge->successor != NULL)
+        handover_give_up(edge->successor, cause);
+    args_error(args, "config", cause);
+    return ARGS_WRONG;
+}
+
 /* --check: whether the files that a valid configuration names can be used. If the shared providers
  * are needed and the ledger gives them, *merged is set. */
-static int check_files(struct edge_config *config, const struct args *args,
-                       struct edge_merged **merged)
+static int check_files(struct edge *edge, const struct args *args, struct edge_merged **merged)
 {
+    struct edge_config *config = edge->config;
     struct edge_certificates certificates = {0};
     char why[BASE_CONF_ERROR], message[2 * BASE_CONF_ERROR];
     int rc = edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_CHECK, NULL, why);
     edge_certificates_close(&certificates);
     if (rc < 0) {
         snprintf(message, sizeof message, "%s: %s", args_text(args, "config"), why);
-        args_error(args, "config", message);
-        return ARGS_WRONG;
+        return reject_config(edge, args, message);
     }
     probe_authorities_warn(config);
     base_log_open("holdfast-edge", BASE_LOG_ERROR); /* the warnings and findings say the rest */
     (void)signal(SIGPIPE, SIG_IGN);
     if (config->has_providers_key && (config->targets.needs_shared || args_given(args, "probe")))
         rc = probe_shared_read(config, merged, why);
-    if (rc < 0) {
-        args_error(args, "config", why);
-        return ARGS_WRONG;
-    }
+    if (rc < 0)
+        return reject_config(edge, args, why);
     if (*merged != NULL)
         probe_names_warn(config, &(*merged)->all);
     else if (!config->targets.needs_shared)
         probe_names_warn(config, &config->targets);
-    printf("%s: valid\n", args_text(args, "config"));
+    if (edge->successor == NULL)
+        printf("%s: valid\n", args_text(args, "config"));
     return EXIT_SUCCESS;
 }
 
@@ -434,33 +579,20 @@ static int recover(const struct edge_config *config, const struct args *args)
     return EXIT_SUCCESS;
 }
 
-static int run(void *ctx, const struct args *args)
+/* Loads the configuration, and checks it or runs with it. */
+static int use_config(struct edge *edge, const struct args *args, bool checks)
 {
-    struct edge *edge = ctx;
     char error[BASE_CONF_ERROR] = "";
     int status;
-    if (args_given(args, "probe") && !args_given(args, "check"))
-        return args_refuse(args, "--probe needs --check");
-    if (!args_given(args, "probe") && (args_given(args, "model") || args_given(args, "timeout")))
-        return args_refuse(args, "--model and --timeout need --check --probe");
-    if (!args_given(args, "probe") && args_given(args, "strict"))
-        return args_refuse(args, "--strict needs --check --probe");
-    if (args_given(args, "test-mail"))
-        return test_mail(args);
-    base_log_open("holdfast-edge", BASE_LOG_INFO);
-    if (!args_given(args, "check"))
+    if (!checks)
         base_conf_warn_in_log();
-    if (!args_given(args, "check") && !args_given(args, "recover"))
-        defer_sighup();
-    if (edge_config_load(&edge->config, args_text(args, "config"), error) < 0) {
-        args_error(args, "config", error);
-        return ARGS_WRONG;
-    }
+    if (edge_config_load(&edge->config, args_text(args, "config"), error) < 0)
+        return reject_config(edge, args, error);
     if (fetch_outbound_set(&edge->config->outbound) < 0) {
         status = fail("no memory");
-    } else if (args_given(args, "check")) {
+    } else if (checks) {
         struct edge_merged *merged = NULL;
-        status = check_files(edge->config, args, &merged);
+        status = check_files(edge, args, &merged);
         if (status == EXIT_SUCCESS && args_given(args, "probe"))
             status = probe(edge->config, merged, args);
         edge_merged_free(merged);
@@ -471,6 +603,51 @@ static int run(void *ctx, const struct args *args)
         status = serve(edge, args_text(args, "config"));
     }
     edge_config_free(edge->config);
+    return status;
+}
+
+/* --check, when a supervisor reloads */
+static int check_and_take_over(struct edge *edge, const struct args *args)
+{
+    char error[BASE_CONF_ERROR];
+    if (!handover_begin(edge->successor, error))
+        return fail(error);
+    const int status = use_config(edge, args, true);
+    if (status != EXIT_SUCCESS)
+        return status;
+    base_log_open("holdfast-edge", BASE_LOG_INFO);
+    const int answer = handover_ask(edge->successor, edge->identity, error);
+    if (answer < 0)
+        return fail(error);
+    if (answer == 0)
+        return EXIT_SUCCESS;
+    return use_config(edge, args, false);
+}
+
+static int run(void *ctx, const struct args *args)
+{
+    static struct handover_successor successor;
+    struct edge *edge = ctx;
+    const bool checks = args_given(args, "check");
+    if (args_given(args, "probe") && !args_given(args, "check"))
+        return args_refuse(args, "--probe needs --check");
+    if (!args_given(args, "probe") && (args_given(args, "model") || args_given(args, "timeout")))
+        return args_refuse(args, "--model and --timeout need --check --probe");
+    if (!args_given(args, "probe") && args_given(args, "strict"))
+        return args_refuse(args, "--strict needs --check --probe");
+    if (args_given(args, "test-mail"))
+        return test_mail(args);
+    base_log_open("holdfast-edge", BASE_LOG_INFO);
+    const bool reloads = checks && handover_is_requested();
+    if (reloads || (!checks && !args_given(args, "recover"))) {
+        defer_sighup();
+        handover_identity(args_text(args, "config"), edge->identity);
+    }
+    if (!reloads)
+        return use_config(edge, args, checks);
+    edge->successor = &successor;
+    const int status = check_and_take_over(edge, args);
+    handover_report(&successor, status);
     return status;
 }
 
@@ -523,7 +700,7 @@ static void tune_allocator(void)
 
 int main(int argc, char **argv)
 {
-    static struct edge edge;
+    static struct edge edge = {.ending = PTHREAD_MUTEX_INITIALIZER};
     struct args args;
     (void)prctl(PR_SET_DUMPABLE, 0); /* provider keys are in memory: no core dump, no ptrace */
     tune_allocator();

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A worker shuts down in phases:
  *
+ *   STANDBY the old process still serves, in a hand-over
  *   SERVE
  *   NOTICE  /readyz fails, but calls are served until a balancer has noticed; drain_delay_ms
  *   DRAIN   accepts no connections and finishes the requests under way; drain_timeout_ms
@@ -10,6 +11,7 @@
  *   CLOSE   closes everything; the loop ends
  *
  * Every tick looks whether the phase is over. A second edge_worker_drain ends the waiting.
+ * A worker that retires skips NOTICE, and has longer for DRAIN.
  */
 #include "edge/worker.h"
 
@@ -35,6 +37,9 @@
 #include "edge/shared/inbox.h"
 #include "edge/trace/exporter.h"
 #include "proto/base/check.h"
+#include "proto/base/hand_over.h"
+#include "proto/base/log.h"
+#include "proto/http/listeners.h"
 #include "proto/http/request.h"
 #include "proto/http/server.h"
 
@@ -42,6 +47,7 @@
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 enum {
     TICK_MS = EDGE_SWEEP_MS,
@@ -52,6 +58,7 @@ enum {
 };
 
 enum phase {
+    PHASE_STANDBY,
     PHASE_SERVE,
     PHASE_NOTICE,
     PHASE_DRAIN,
@@ -84,6 +91,7 @@ struct edge_worker {
     uv_async_t stop;
     uv_timer_t tick;
     atomic_uint stops; /* calls of edge_worker_drain */
+    atomic_bool activates, is_active, retires;
     enum phase phase;
     uint64_t phase_until_ms;
     bool drained;       /* no connection is left */
@@ -274,9 +282,30 @@ static void begin_drain(struct edge_worker *w)
     edge_services_drain(w->services);
 }
 
+/* ctx.draining stays false, so /readyz passes on the open connections, and no call is hurried. */
+static void begin_retirement(struct edge_worker *w)
+{
+    enter(w, PHASE_DRAIN, MAX(w->config->drain_timeout_ms, HAND_OVER_RETIRE_MS));
+    http_server_drain_slowly(w->server, DRAIN_IDLE_MS, on_drained, w);
+    if (w->admin.server != NULL)
+        http_server_drain_slowly(w->admin.server, DRAIN_IDLE_MS, NULL, NULL);
+    edge_services_drain(w->services);
+    if (w->reporter != NULL)
+        edge_reporter_retire(w->reporter);
+}
+
+static void shorten_retirement(struct edge_worker *w)
+{
+    const uint64_t until_ms = w->phase_until_ms;
+    w->ctx.draining = true;
+    begin_drain(w);
+    w->phase_until_ms = MIN(w->phase_until_ms, until_ms);
+}
+
 static void begin_cut(struct edge_worker *w)
 {
     enter(w, PHASE_CUT, CUT_MS);
+    w->ctx.draining = true;
     w->ctx.counts_until_ms = uv_now(&w->loop) + CUT_COUNT_MS;
     http_server_drain(w->server, on_drained, w);
 }
@@ -309,6 +338,8 @@ static void advance(struct edge_worker *w)
 {
     if (w->phase == PHASE_NOTICE && time_is_up(w))
         begin_drain(w);
+    if (w->phase == PHASE_DRAIN && !w->ctx.draining && atomic_load(&w->stops) > 0)
+        shorten_retirement(w);
     if (w->phase == PHASE_DRAIN && (is_drained(w) || time_is_up(w)))
         begin_cut(w);
     if (w->phase == PHASE_CUT) {
@@ -362,9 +393,23 @@ static void publish(struct edge_worker *w)
     atomic_store_explicit(&g->clients_gone, http.gone, memory_order_relaxed);
 }
 
+static void leave_standby(struct edge_worker *w)
+{
+    int rc = http_server_listen(w->server);
+    if (rc == 0 && w->admin.server != NULL)
+        rc = http_server_listen(w->admin.server);
+    if (rc < 0) /* Another program has taken a new port since it was bound. */
+        base_log(BASE_LOG_ERROR, "cannot_start", BASE_S("cause", uv_strerror(rc)), NULL);
+    enter(w, PHASE_SERVE, 0);
+}
+
 static void on_tick(uv_timer_t *timer)
 {
     struct edge_worker *w = timer->data;
+    if (w->phase == PHASE_STANDBY && atomic_load(&w->activates))
+        leave_standby(w);
+    if (w->phase == PHASE_SERVE && atomic_load(&w->retires))
+        begin_retirement(w);
     edge_exchange_sweep(&w->ctx);
     if (w->phase != PHASE_CLOSE) {
         take_offer(w);
@@ -374,12 +419,16 @@ static void on_tick(uv_timer_t *timer)
         publish(w);
         trace_exporter_tick(w->ctx.exporter, w->phase >= PHASE_SETTLE);
         edge_sign_in_log_tick(w->phase >= PHASE_DRAIN);
-        edge_services_tick(w->services);
-        if (w->reporter != NULL)
-            edge_reporter_tick(w->reporter, &w->ctx);
+        if (w->phase != PHASE_STANDBY) {
+            edge_services_tick(w->services);
+            if (w->reporter != NULL)
+                edge_reporter_tick(w->reporter, &w->ctx);
+            if (w->reporter == NULL || edge_reporter_has_reported(w->reporter))
+                atomic_store(&w->is_active, true);
+        }
         edge_tallies_send(&w->ctx.tallies, w->ctx.ledger, uv_now(&w->loop));
     }
-    if (w->phase != PHASE_SERVE)
+    if (w->phase > PHASE_SERVE)
         advance(w);
     else if (w->polls_providers)
         edge_shared_tick(w->ctx.shared, w->ctx.ledger, uv_now(&w->loop));
@@ -388,7 +437,7 @@ static void on_tick(uv_timer_t *timer)
 static void on_stop(uv_async_t *async)
 {
     struct edge_worker *w = async->data;
-    if (w->phase != PHASE_SERVE)
+    if (w->phase > PHASE_SERVE)
         return; /* the next tick sees the new value of `stops` */
     w->ctx.draining = true;
     enter(w, PHASE_NOTICE, w->config->drain_delay_ms);
@@ -401,8 +450,23 @@ static void on_stop(uv_async_t *async)
 
 void edge_worker_drain(struct edge_worker *w)
 {
-    if (atomic_fetch_add(&w->stops, 1) == 0)
+    if (atomic_fetch_add(&w->stops, 1) == 0 && !atomic_load(&w->retires))
         uv_async_send(&w->stop); /* only once: later the handle may be closed */
+}
+
+void edge_worker_retire(struct edge_worker *w)
+{
+    atomic_store(&w->retires, true);
+}
+
+void edge_worker_activate(struct edge_worker *w)
+{
+    atomic_store(&w->activates, true);
+}
+
+bool edge_worker_is_active(const struct edge_worker *w)
+{
+    return atomic_load(&w->is_active);
 }
 
 /* ---- start ---- */
@@ -497,6 +561,9 @@ int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
         return -ENOMEM;
     }
     w->config = config;
+    w->phase = PHASE_SERVE;
+    if (http_listeners_on_standby())
+        w->phase = PHASE_STANDBY;
     w->ctx.metrics = metrics;
     edge_worker_know_all(w, &w->ctx.metrics, 1);
     w->ctx.config = config;
@@ -532,6 +599,16 @@ int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
 uint16_t edge_worker_port(const struct edge_worker *w)
 {
     return w->port;
+}
+
+int edge_worker_take_spare(struct edge_worker *w)
+{
+    int rc = 0;
+    if (w->admin.server != NULL)
+        rc = http_server_take_spare(w->admin.server);
+    if (rc == 0)
+        rc = http_server_take_spare(w->server);
+    return rc;
 }
 
 void edge_worker_know_all(struct edge_worker *w, struct edge_metrics *const *all, unsigned n)

@@ -52,6 +52,16 @@ void edge_worker_offer(struct edge_worker *w, struct edge_view *view);
 /* Shuts down: fails /readyz, accepts no connections after drain_delay_ms, finishes and settles the
  * requests under way, ends. A second call ends at once. Call it for all workers. */
 void edge_worker_drain(struct edge_worker *w);
+/* Before the start, in a process on standby (proto/http/listeners.h): gives the worker one more
+ * inherited socket. Returns 1, 0 if none is left, or a negative errno. */
+__attribute__((warn_unused_result)) int edge_worker_take_spare(struct edge_worker *w);
+/* A worker that was made on standby only loads prices and providers, until any thread calls this. */
+void edge_worker_activate(struct edge_worker *w);
+/* Returns whether the worker accepts calls and, if it reports, has told the leader so. Any thread. */
+bool edge_worker_is_active(const struct edge_worker *w);
+/* Another process has the listeners: closes them, and finishes the calls without haste
+ * (proto/base/hand_over.h). It must not run at the same time as edge_worker_drain. */
+void edge_worker_retire(struct edge_worker *w);
 /* Waits for the thread's end. Returns how many holds were not settled. */
 unsigned edge_worker_join(struct edge_worker *w);
 /* After edge_worker_join, when nobody can call edge_worker_drain any more. */

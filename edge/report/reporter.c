@@ -40,7 +40,7 @@ struct edge_reporter {
     struct proto_edge_row sent;    /* the last report, without its error and lists */
     uint64_t report_ms, survey_ms; /* when the next ones are due */
     unsigned under_way;
-    bool leaving;
+    bool has_reported, retired, leaving;
     struct survey survey;
     struct survey_node nodes[LEDGER_NODES_MAX];
     unsigned n_nodes; /* of the survey under way; 0: there is none */
@@ -297,6 +297,7 @@ static void on_reported(void *arg, const struct ledger_answer *a)
     struct edge_reporter *r = arg;
     (void)a; /* The next report makes up for a lost one. */
     r->under_way--;
+    r->has_reported = true;
 }
 
 static void on_farewell(void *arg, const struct ledger_answer *a)
@@ -345,9 +346,9 @@ static void send_report(struct edge_reporter *r, const struct edge_context *ctx,
         r->under_way++;
 }
 
-static enum proto_edge_state state_of(const struct edge_context *ctx)
+static enum proto_edge_state state_of(const struct edge_reporter *r, const struct edge_context *ctx)
 {
-    if (ctx->draining)
+    if (ctx->draining || r->retired)
         return PROTO_EDGE_draining;
     /* A report that arrives shows that the ledger can be reached. */
     if (edge_prices_version(ctx->prices) == 0 || edge_health_fault(ctx) != EDGE_FAULT_none)
@@ -361,14 +362,14 @@ void edge_reporter_tick(struct edge_reporter *r, const struct edge_context *ctx)
     if (ledger_client_level(ctx->ledger) < PROTO_LEVEL_ATTENTION ||
         r->sent.state == PROTO_EDGE_stopping)
         return;
-    if (ctx->draining)
+    if (ctx->draining || r->retired)
         forget_survey(r);
     else
         survey_nodes(r, ctx);
     edge_health_publish(ctx);
     if (ctx->shared != NULL)
         shared = edge_shared_status(ctx->shared);
-    const enum proto_edge_state state = state_of(ctx);
+    const enum proto_edge_state state = state_of(r, ctx);
     const bool is_due = uv_now(ctx->loop) >= r->report_ms || state != r->sent.state ||
                         shared.version != r->sent.version;
     if (!is_due || r->under_way > 0)
@@ -377,6 +378,16 @@ void edge_reporter_tick(struct edge_reporter *r, const struct edge_context *ctx)
     r->sent.shares = ctx->config->has_providers_key;
     r->sent.version = shared.version;
     send_report(r, ctx, shared.error);
+}
+
+bool edge_reporter_has_reported(const struct edge_reporter *r)
+{
+    return r->has_reported;
+}
+
+void edge_reporter_retire(struct edge_reporter *r)
+{
+    r->retired = true;
 }
 
 bool edge_reporter_sign_off(struct edge_reporter *r, const struct edge_context *ctx)

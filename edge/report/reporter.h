@@ -19,6 +19,10 @@ struct edge_reporter;
 struct edge_reporter *edge_reporter_new(const struct edge_certificates *certificates,
                                         const char *build, const char *name);
 void edge_reporter_tick(struct edge_reporter *r, const struct edge_context *ctx);
+/* Returns whether a report has been answered, or has timed out. */
+bool edge_reporter_has_reported(const struct edge_reporter *r);
+/* The edge has handed over, so it reports as `draining`, although its calls are served as usual. */
+void edge_reporter_retire(struct edge_reporter *r);
 /* Sends the last report, which says `stopping`. Call it on each tick, until it returns true: the
  * leader has answered, or a moment has passed. */
 bool edge_reporter_sign_off(struct edge_reporter *r, const struct edge_context *ctx);

@@ -39,9 +39,8 @@ static const char *socket_name(void)
     return runs_in_own_unit() ? "/run/systemd/notify" : NULL;
 }
 
-static int send_ready(const char *name)
+static int send_message(const char *name, const char *message)
 {
-    static const char message[] = "READY=1";
     struct sockaddr_un to = {.sun_family = AF_UNIX};
     const size_t n = strlen(name);
     if (n >= sizeof to.sun_path)
@@ -54,7 +53,7 @@ static int send_ready(const char *name)
     if (fd < 0)
         return -errno;
     int rv = 0;
-    if (sendto(fd, message, sizeof message - 1, 0, (const struct sockaddr *)&to, size) < 0)
+    if (sendto(fd, message, strlen(message), 0, (const struct sockaddr *)&to, size) < 0)
         rv = -errno;
     (void)close(fd);
     return rv;
@@ -66,10 +65,20 @@ void base_started_notify(void)
     const char *name = socket_name();
     if (name == NULL || atomic_flag_test_and_set(&sent))
         return;
-    const int rv = send_ready(name);
+    const int rv = send_message(name, "READY=1");
     if (rv != 0)
         base_log(BASE_LOG_WARN, "systemd_not_notified", BASE_S("socket", name),
                  BASE_S("cause", strerror(-rv)), NULL);
+}
+
+int base_started_take_over(void)
+{
+    char message[32];
+    const char *name = socket_name();
+    if (name == NULL)
+        return 0;
+    (void)snprintf(message, sizeof message, "MAINPID=%d", (int)getpid());
+    return send_message(name, message);
 }
 
 static void *notify_later(void *seconds)

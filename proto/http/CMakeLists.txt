@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # HTTP/1.1 server: listen, connection, parser glue, answers. Knows nothing above HTTP.
 add_library(holdfast_http STATIC
-    compressed.c connection.c decoder.c discard.c memory.c parser.c places.c request.c response.c
-    response_head.c rules.c server.c transport.c throttle.c turns.c)
+    compressed.c connection.c decoder.c discard.c listeners.c memory.c parser.c places.c request.c
+    response.c response_head.c rules.c server.c transport.c throttle.c turns.c)
 target_link_libraries(holdfast_http PUBLIC holdfast_net hf::uv hf::llhttp Threads::Threads)
 target_link_libraries(holdfast_http PRIVATE hf::zlib hf::zstd)
 

@@ -836,7 +836,7 @@ int http_connection_accept(struct http_connection *c, enum http_admission admiss
     struct http_server *server = c->server;
     bool cut = admission == HTTP_ADMIT_CUT;
     int rv =
-        http_transport_accept(&c->transport, &server->listener, cut ? NULL : server->config.tls);
+        http_transport_accept(&c->transport, server->offering, cut ? NULL : server->config.tls);
     c->overloaded = admission == HTTP_ADMIT_REFUSE;
     if (rv || cut) {
         end(c, cut);

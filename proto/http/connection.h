@@ -79,6 +79,8 @@ struct http_server {
     uv_loop_t *loop;
     struct http_config config;
     uv_tcp_t listener;
+    struct http_spare *spares; /* further listeners, which the process has inherited */
+    uv_tcp_t *offering;        /* the listener that offers the next connection */
     uv_prepare_t prepare;
     uv_timer_t sweep;
     uv_idle_t shaker; /* runs while a handshake has a step to take */

@@ -5,6 +5,7 @@
 
 #include "proto/base/check.h"
 #include "proto/base/log.h"
+#include "proto/http/listeners.h"
 
 #include <errno.h>
 #include <netdb.h>
@@ -22,6 +23,12 @@ enum {
     SWEEP_MS = 100,            /* how late a deadline can be noticed */
     LISTEN_BACKLOG = 1024,
     LARGE_BYTES = 96 << 10, /* A guest with more memory makes room before all others. */
+};
+
+struct http_spare {
+    uv_tcp_t listener;
+    struct http_spare *next;
+    bool starved; /* It offers a connection for which there was no memory. */
 };
 
 void http_config_init(struct http_config *config)
@@ -93,11 +100,28 @@ static void on_listener_closed(uv_handle_t *handle)
     on_handle_closed(handle);
 }
 
+static void on_spare_closed(uv_handle_t *handle)
+{
+    free(handle);
+}
+
+static void close_listener(uv_tcp_t *listener, uv_close_cb on_closed)
+{
+    int fd;
+    if (uv_fileno((uv_handle_t *)listener, &fd) == 0)
+        http_listeners_remove(fd);
+    uv_close((uv_handle_t *)listener, on_closed);
+}
+
 static void stop_accepting(struct http_server *server)
 {
     server->last_answers = true;
+    for (struct http_spare *spare; (spare = server->spares) != NULL;) {
+        server->spares = spare->next;
+        close_listener(&spare->listener, on_spare_closed);
+    }
     if (!uv_is_closing((uv_handle_t *)&server->listener))
-        uv_close((uv_handle_t *)&server->listener, on_listener_closed);
+        close_listener(&server->listener, on_listener_closed);
 }
 
 void http_server_end_keep_alive(struct http_server *server)
@@ -223,7 +247,7 @@ static void make_room(struct http_server *server)
 
 /* libuv offers no further connection until this one is taken. If there is no memory for it, the
  * sweep tries again. */
-static void take_offered(struct http_server *server)
+static void take_offered(struct http_server *server, uv_tcp_t *listener)
 {
     const size_t limit = server->config.limits.connections;
     if (server->open_count >= limit)
@@ -233,7 +257,11 @@ static void take_offered(struct http_server *server)
                                           : n >= limit                      ? HTTP_ADMIT_REFUSE
                                                                             : HTTP_ADMIT_SERVE;
     struct http_connection *c = http_connection_new(server);
-    server->starved = c == NULL;
+    server->offering = listener;
+    if (listener == &server->listener)
+        server->starved = c == NULL;
+    else
+        ((struct http_spare *)listener)->starved = c == NULL;
     if (!uv_is_active((uv_handle_t *)&server->sweep))
         (void)uv_timer_start(&server->sweep, on_sweep, SWEEP_MS, SWEEP_MS);
     int rv = -ENOMEM;
@@ -251,7 +279,18 @@ static void on_connection(uv_stream_t *listener, int status)
     if (status < 0)
         base_log_seldom(BASE_LOG_WARN, "accept_failed", uv_strerror(status), NULL);
     else
-        take_offered(listener->data);
+        take_offered(listener->data, (uv_tcp_t *)listener);
+}
+
+/* Returns NULL if no listener waits for memory. */
+static uv_tcp_t *starved_listener(struct http_server *server)
+{
+    if (server->starved && !uv_is_closing((uv_handle_t *)&server->listener))
+        return &server->listener;
+    for (struct http_spare *spare = server->spares; spare != NULL; spare = spare->next)
+        if (spare->starved)
+            return &spare->listener;
+    return NULL;
 }
 
 static void on_sweep(uv_timer_t *timer)
@@ -263,8 +302,9 @@ static void on_sweep(uv_timer_t *timer)
     {
         http_connection_expire(c, now_ms);
     }
-    if (server->starved && !uv_is_closing((uv_handle_t *)&server->listener))
-        take_offered(server);
+    uv_tcp_t *starved = starved_listener(server);
+    if (starved != NULL)
+        take_offered(server, starved);
     else if (TAILQ_EMPTY(&server->connections))
         uv_timer_stop(timer); /* an idle server does not wake up */
 }
@@ -299,6 +339,9 @@ static int bind_socket(int *out, const char *name, uint16_t port, bool share)
     int rv = find_address(name, port, &addr, &len);
     if (rv)
         return rv;
+    *out = http_listeners_take(&addr, false);
+    if (*out >= 0)
+        return 0;
     int fd = socket(addr.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (fd < 0)
         return -errno;
@@ -317,9 +360,55 @@ static int bind_socket(int *out, const char *name, uint16_t port, bool share)
 int http_port_free(const char *address, uint16_t port)
 {
     int fd;
+    if (http_listeners_have_port(port))
+        return 0;
     int rv = bind_socket(&fd, address, port, false);
     if (rv == 0)
         close(fd);
+    return rv;
+}
+
+/* Takes over the descriptor, also on failure. */
+static int open_listener(uv_tcp_t *listener, int fd)
+{
+    const int rv = uv_tcp_open(listener, fd);
+    if (rv == 0)
+        http_listeners_add(fd);
+    else
+        close(fd);
+    return rv;
+}
+
+int http_server_take_spare(struct http_server *server)
+{
+    struct sockaddr_storage addr;
+    int len = sizeof addr;
+    int rv = uv_tcp_getsockname(&server->listener, (struct sockaddr *)&addr, &len);
+    if (rv)
+        return rv;
+    const int fd = http_listeners_take(&addr, true);
+    if (fd < 0)
+        return 0;
+    struct http_spare *spare = calloc(1, sizeof *spare);
+    if (spare == NULL) {
+        close(fd);
+        return -ENOMEM;
+    }
+    CHECK(uv_tcp_init(server->loop, &spare->listener) == 0);
+    spare->listener.data = server;
+    spare->next = server->spares;
+    server->spares = spare;
+    rv = open_listener(&spare->listener, fd);
+    if (rv)
+        return rv;
+    return 1;
+}
+
+int http_server_listen(struct http_server *server)
+{
+    int rv = uv_listen((uv_stream_t *)&server->listener, LISTEN_BACKLOG, on_connection);
+    for (struct http_spare *spare = server->spares; rv == 0 && spare != NULL; spare = spare->next)
+        rv = uv_listen((uv_stream_t *)&spare->listener, LISTEN_BACKLOG, on_connection);
     return rv;
 }
 
@@ -331,17 +420,17 @@ static int listen_on(struct http_server *server)
     int rv = bind_socket(&fd, config->address, config->port, config->share_port);
     if (rv)
         return rv;
-    rv = uv_tcp_open(&server->listener, fd);
-    if (rv) {
-        close(fd);
+    rv = open_listener(&server->listener, fd);
+    if (rv)
         return rv;
-    }
     rv = uv_tcp_getsockname(&server->listener, (struct sockaddr *)&addr, &len);
     if (rv)
         return rv;
     server->port = ntohs(addr.ss_family == AF_INET ? ((struct sockaddr_in *)&addr)->sin_port
                                                    : ((struct sockaddr_in6 *)&addr)->sin6_port);
-    return uv_listen((uv_stream_t *)&server->listener, LISTEN_BACKLOG, on_connection);
+    if (http_listeners_on_standby())
+        return 0;
+    return http_server_listen(server);
 }
 
 /* libuv writes without MSG_NOSIGNAL: a peer's reset would end the process. */
@@ -385,6 +474,7 @@ int http_server_new(struct http_server **out, uv_loop_t *loop, const struct http
     CHECK(uv_idle_init(loop, &server->pacer) == 0);
     CHECK(uv_timer_init(loop, &server->throttle.timer) == 0);
     server->handles = 6;
+    server->offering = &server->listener;
     server->listener.data = server->prepare.data = server->sweep.data = server;
     server->shaker.data = server->pacer.data = server->throttle.timer.data = server;
     rv = listen_on(server);

@@ -4,6 +4,7 @@
 #include "proto/metrics/port.h"
 
 #include "proto/base/log.h"
+#include "proto/http/listeners.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
@@ -103,6 +104,8 @@ static int listen_on(struct metrics_port *p)
     config.handler.on_request = on_request;
     config.context = p;
     int rc = http_server_new(&p->server, &p->loop, &config);
+    if (rc == 0) /* Scrapes need not wait for the end of a standby. */
+        rc = http_server_listen(p->server);
     if (rc == 0)
         base_log(BASE_LOG_INFO, "metrics_listening", BASE_S("host", p->host),
                  BASE_I("port", metrics_port_number(p)), NULL);

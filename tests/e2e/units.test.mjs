@@ -34,6 +34,26 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         }
     });
 
+    const mainPid = () => machine.sh('systemctl show -P MainPID holdfast-edge');
+    const REPLACE_PROGRAM = 'cd /opt/holdfast/bin && cp holdfast-edge new && mv new holdfast-edge';
+
+    await t.test('F113 reload replaces the process only if that is needed, and fails on a mistyped key', async () => {
+        const before = await mainPid();
+        await machine.sh('systemctl reload holdfast-edge');
+        await machine.sh(`echo 'drain_delay = 5000' >>/etc/holdfast/edge.conf`);
+        await assert.rejects(machine.sh('systemctl reload holdfast-edge'), /Job for holdfast-edge.service failed/);
+        await machine.sh('sed -i /^drain_delay.=/d /etc/holdfast/edge.conf');
+        assert.equal(await mainPid(), before);
+        await machine.sh(`${REPLACE_PROGRAM} && systemctl reload holdfast-edge`);
+        const after = await mainPid();
+        assert.notEqual(after, before);
+        await machine.sh('systemctl reload holdfast-edge');
+        assert.equal(await mainPid(), after);
+        await machine.sh('systemctl stop holdfast-edge');
+        assert.equal((await machine.sh('systemctl show -P Result holdfast-edge')).trim(), 'success');
+        await machine.sh('systemctl start holdfast-edge');
+    });
+
     await t.test('a wrapper that clears the environment still starts', async () => {
         const dropIns = '/etc/systemd/system/holdfast-edge.service.d';
         const wrapped = 'ExecStart=/usr/bin/env -i /opt/holdfast/bin/holdfast-edge --config /etc/holdfast/edge.conf';
@@ -41,6 +61,9 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         try {
             await machine.sh('systemctl daemon-reload && systemctl restart holdfast-edge');
             await serves();
+            const before = await mainPid();
+            await machine.sh(`${REPLACE_PROGRAM} && systemctl reload holdfast-edge`);
+            assert.equal(await mainPid(), before);
         } finally {
             await machine.sh(`rm ${dropIns}/wrapper.conf && systemctl daemon-reload`);
         }
@@ -92,5 +115,9 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
             assert.match(await until(`${unit} to run`, () => machine.sh(version)), / 0\.22\.0/);
         }
         await until('the old edge to be ready', () => machine.sh('curl -f http://127.0.0.1:7406/readyz'));
+        const before = await mainPid();
+        await machine.sh('systemctl reload holdfast-edge');
+        assert.equal(await mainPid(), before);
+        await until('the old edge to reload', () => machine.sh('journalctl -t holdfast-edge -n 2 | grep reloaded'));
     });
 });

@@ -9,7 +9,7 @@ set -euo pipefail
 declare -A stack=(
     [proto]='proto/base proto proto/provider proto/prices proto/args proto/admin proto/net proto/http proto/metrics proto/client'
     [ledger]='ledger/store ledger/core ledger/raft ledger/report ledger/usage ledger/attention ledger/node ledger/copy ledger/daily ledger/migrate ledger/server ledger'
-    [edge]='edge/scan edge/web edge/fetch edge/journal edge/cloud edge/target edge/service edge/courier edge/oidc edge/base edge/shared edge/trace edge/audio edge/dialect edge/guard edge/translate edge/mirror edge/stage edge/cost edge/money edge/settle edge/hold edge/exchange edge/serve edge/batch/poller edge/batch edge/admin edge/people edge/billing edge/litellm edge/scim edge/probe edge/providers edge/tls edge/report edge'
+    [edge]='edge/scan edge/web edge/fetch edge/journal edge/cloud edge/target edge/service edge/courier edge/oidc edge/base edge/shared edge/trace edge/audio edge/dialect edge/guard edge/translate edge/mirror edge/stage edge/cost edge/money edge/settle edge/hold edge/exchange edge/serve edge/batch/poller edge/batch edge/admin edge/people edge/billing edge/litellm edge/scim edge/probe edge/providers edge/tls edge/report edge/handover edge'
     [tools]='tools/request tools/certs tools/hold tools/replay
         tools/ctl/ctl.h tools/ctl/init.h tools/ctl/notice.h tools/ctl/session_file.h
         tools/ctl/yaml tools/ctl/terminal tools/ctl/host tools/ctl/price tools/ctl/setup tools/ctl/grow

@@ -41,8 +41,9 @@ const struct args_command cmd_run = {
     .exits = exits,
     .notes =
         "Use this on machines and in containers without systemd. A program that exits is restarted "
-        "after 0.25 to 10 seconds, unless it rejected its configuration or data. SIGHUP is "
-        "forwarded, and SIGUSR1 restarts the edge. SIGTERM or Ctrl-C lets the edge finish its "
+        "after 0.25 to 10 seconds, unless it rejected its configuration or data. SIGHUP "
+        "reloads both programs, and replaces the edge without cutting calls if a change needs "
+        "that. SIGUSR1 restarts the edge. SIGTERM or Ctrl-C lets the edge finish its "
         "calls and then stops the node. Repeat the signal to stop without waiting for calls.\n\n"
         "To run an agent or another program under a budget, see 'holdfast-run --help'.",
     .example = "holdfastctl run"};

@@ -15,6 +15,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -266,10 +267,9 @@ static void ended(struct keeper *k, enum keeper_part part, int status)
         say("%s ended %s %d, and stays down\n", parts[part].program, how, number);
 }
 
-void keeper_start(struct keeper *k, enum keeper_part part)
+/* Starts the part's program. With `as_successor`, that is step 1 of an edge's reload. */
+static pid_t launch(struct keeper *k, enum keeper_part part, bool as_successor)
 {
-    if (!disk_has(k->place->dir, parts[part].conf))
-        return;
     const struct disk_path program = disk_path(k->place->bin, parts[part].program);
     const struct disk_path conf = disk_path(k->place->dir, parts[part].conf);
     int out = STDOUT_FILENO, err = STDERR_FILENO;
@@ -281,22 +281,76 @@ void keeper_start(struct keeper *k, enum keeper_part part)
         out = err;
     struct sandbox sandbox;
     sandbox_init(&sandbox, k->place, parts[part].program, parts[part].conf);
-    const struct child child = {.argv = (const char *[]){program.text, "--config", conf.text, NULL},
+    const char *argv[] = {program.text, "--config", conf.text, NULL, NULL};
+    const struct child child = {.argv = argv,
                                 .user = owner_of(k->place),
                                 .out = out,
                                 .err = err,
                                 .lock = k->lock,
                                 .keys = part == KEEPER_EDGE,
                                 .sandbox = k->child[part].confined ? &sandbox : NULL};
+    if (!as_successor)
+        return child_start(&child);
+    argv[3] = "--check";
+    return keeper_edges_start_successor(&k->edges, child, k->child[part].pid);
+}
+
+void keeper_start(struct keeper *k, enum keeper_part part)
+{
+    if (!disk_has(k->place->dir, parts[part].conf))
+        return;
     k->child[part].started_ms = base_mono_ms();
     k->child[part].stop_ms = stop_ms(k->place, part);
     k->child[part].again_ms = 0;
     k->child[part].restarting = false;
-    k->child[part].pid = child_start(&child);
+    k->child[part].pid = launch(k, part, false);
     count_start(k, part);
     if (k->child[part].pid < 0)
         ended(k, part, CHILD_CANNOT_RUN);
 }
+
+/* ---- reloading the edge ---- */
+
+static void promote_successor(struct keeper *k, pid_t pid)
+{
+    struct keeper_child *edge = &k->child[KEEPER_EDGE];
+    keeper_edges_add_old(&k->edges, edge->pid);
+    edge->pid = pid;
+    edge->started_ms = base_mono_ms();
+    edge->again_ms = 0;
+    edge->stop_ms = MAX(edge->stop_ms, stop_ms(k->place, KEEPER_EDGE));
+}
+
+/* `status` is that of the successor, or -1 while it runs. */
+static void follow_successor(struct keeper *k, int status)
+{
+    const struct keeper_child *edge = &k->child[KEEPER_EDGE];
+    const pid_t pid = k->edges.successor;
+    const enum keeper_outcome outcome = keeper_edges_outcome(&k->edges, status);
+    if (outcome == KEEPER_FAILED)
+        say("the reload of holdfast-edge failed, so nothing has changed\n");
+    if (outcome == KEEPER_CHECKED && edge->pid > 0)
+        (void)kill(edge->pid, SIGHUP);
+    if (outcome == KEEPER_IN_DOUBT && edge->pid > 0)
+        (void)kill(edge->pid, SIGTERM);
+    if (outcome == KEEPER_REPLACED || outcome == KEEPER_IN_DOUBT) {
+        promote_successor(k, pid);
+        if (status >= 0)
+            ended(k, KEEPER_EDGE, status);
+    }
+}
+
+static void offer_reload(struct keeper *k)
+{
+    const struct keeper_child *edge = &k->child[KEEPER_EDGE];
+    if (!k->edges.is_reload_due || k->edges.successor > 0)
+        return;
+    k->edges.is_reload_due = false;
+    if (edge->pid > 0 && !k->stop && !edge->restarting && launch(k, KEEPER_EDGE, true) < 0)
+        say("cannot reload holdfast-edge: %s\n", strerror(errno));
+}
+
+/* ---- signals ---- */
 
 /* A second SIGTERM would cut the calls that the edge is finishing. */
 static void restart_edge(struct keeper *k)
@@ -305,6 +359,7 @@ static void restart_edge(struct keeper *k)
     if (k->stop || edge->restarting || edge->started_ms == 0)
         return;
     edge->restarting = true;
+    keeper_edges_stop(&k->edges, SIGTERM);
     if (edge->pid > 0)
         (void)kill(edge->pid, SIGTERM);
     else
@@ -315,13 +370,20 @@ static void restart_edge(struct keeper *k)
 static bool take_signal(struct keeper *k, uint64_t ms)
 {
     const sigset_t set = awaited();
+    if (k->edges.successor > 0)
+        ms = MIN(ms, WATCH_MS);
     const struct timespec pause = {(time_t)(ms / 1000), (long)(ms % 1000) * 1000000};
     const int number = sigtimedwait(&set, NULL, &pause);
     const bool stop = number == SIGTERM || number == SIGINT;
     int waited;
     k->stop = k->stop || stop;
+    if (k->edges.successor > 0)
+        follow_successor(k, -1);
     /* A process 1 also gets the orphans of others. */
     for (pid_t pid; (pid = waitpid(-1, &waited, WNOHANG)) > 0;) {
+        if (k->edges.successor == pid)
+            follow_successor(k, child_status(waited));
+        keeper_edges_forget_old(&k->edges, pid);
         if (k->daily.pid == pid)
             k->daily.pid = 0;
         if (k->prices.pid == pid)
@@ -330,8 +392,11 @@ static bool take_signal(struct keeper *k, uint64_t ms)
             if (k->child[part].pid == pid)
                 ended(k, part, child_status(waited));
     }
+    if (number == SIGHUP && k->child[KEEPER_NODE].pid > 0)
+        (void)kill(k->child[KEEPER_NODE].pid, SIGHUP);
     if (number == SIGHUP)
-        reload_children(k);
+        k->edges.is_reload_due = true;
+    offer_reload(k);
     if (number == SIGUSR1)
         restart_edge(k);
     return stop;
@@ -376,6 +441,10 @@ int keeper_keep(struct ctl *c, struct keeper *k)
         for (enum keeper_part part = 0; part < KEEPER_PARTS; part++) {
             const struct keeper_child *child = &k->child[part];
             const uint64_t now_ms = base_mono_ms();
+            if (part == KEEPER_EDGE && k->edges.successor > 0) {
+                any = true; /* The successor has the port, even if the edge has ended. */
+                continue;
+            }
             if (child->again_ms != 0 && child->again_ms <= now_ms)
                 keeper_start(k, part);
             if (child->again_ms != 0 && child->again_ms - now_ms < wait_ms)
@@ -400,9 +469,22 @@ static void stop_child(struct keeper *k, enum keeper_part part)
 {
     const struct keeper_child *child = &k->child[part];
     const uint64_t until_ms = base_mono_ms() + child->stop_ms;
-    for (bool send = !child->restarting; child->pid > 0; send = take_signal(k, 1000))
-        if (send || base_mono_ms() >= until_ms)
-            (void)kill(child->pid, base_mono_ms() < until_ms ? SIGTERM : SIGKILL);
+    const bool is_edge = part == KEEPER_EDGE;
+    if (child->pid > 0 && !child->restarting)
+        (void)kill(child->pid, SIGTERM);
+    if (is_edge)
+        keeper_edges_stop(&k->edges, SIGTERM);
+    while (child->pid > 0 || (is_edge && k->edges.n_old > 0)) {
+        int number = 0;
+        if (take_signal(k, 1000))
+            number = SIGINT;
+        if (base_mono_ms() >= until_ms)
+            number = SIGKILL;
+        if (number != 0 && child->pid > 0)
+            (void)kill(child->pid, number);
+        if (number != 0 && is_edge)
+            keeper_edges_stop(&k->edges, number);
+    }
 }
 
 void keeper_close(struct keeper *k)

@@ -4,7 +4,8 @@
  * (holdfast-edge, the gateway). An installation has at most one keeper. All functions run on one
  * thread. The keeper also renews certificates (renewal.h), at its start and once a day. It starts
  * `holdfastctl daily --if-due` every ten minutes, as holdfast-daily.timer would, and the weekly
- * price update (price_timer.h).
+ * price update (price_timer.h). On SIGHUP, it lets the edge hand over if a change needs that
+ * (keeper_edges.h).
  *
  * keeper_open() blocks SIGTERM, SIGINT, SIGHUP, SIGUSR1 and SIGCHLD. keeper_watch() and
  * keeper_keep() then wait for these signals explicitly. This works even if the keeper is process 1
@@ -16,6 +17,7 @@
 #include "tools/ctl/host/child.h"
 #include "tools/ctl/host/place.h"
 #include "tools/ctl/setup/delayed_log.h"
+#include "tools/ctl/setup/keeper_edges.h"
 #include "tools/ctl/setup/price_timer.h"
 
 enum keeper_part { KEEPER_NODE, KEEPER_EDGE, KEEPER_PARTS };
@@ -36,6 +38,7 @@ struct keeper {
         int64_t tick;      /* It last started in this period of DAILY_TICK_S. */
     } daily;
     struct price_timer prices;
+    struct keeper_edges edges;
     struct keeper_child {
         pid_t pid;           /* The pid is 0 while the child is not running. */
         int status;          /* The child last exited with this status. */

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+// F113: `holdfastctl run` hands over on SIGHUP, and `status --check` tells a hand-over from a drain.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import test from 'node:test';
+import { GatedProvider, ended } from './lib/hand-over.mjs';
+import { run } from './lib/process.mjs';
+import { replace } from './lib/reload.mjs';
+import { FREE_PORTS, Machine, childrenOf, isAlive } from './lib/set-up.mjs';
+import { onTerminal } from './lib/terminal.mjs';
+import { until } from './lib/wait.mjs';
+
+test('F113 holdfastctl run', async (t) => {
+    const provider = new GatedProvider();
+    const m = new Machine(t, (await provider.listen(t)).replace('/v1', ''));
+    await m.setup(...FREE_PORTS);
+    const keeper = await m.run();
+    const original = readFileSync(m.file('edge.conf'), 'utf8');
+    const status = (...args) => run(m.holdfastctl, ['status', ...args, '--config', m.dir, '--json'], { env: m.env, check: false });
+    const stream = () => m.call('gpt-4o-mini', { stream: true });
+    const sandboxOf = (pid) => /NoNewPrivs:\s+(\d)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1];
+    let serving = childrenOf(keeper.pid)['holdfast-edge'];
+    let changes = 0;
+
+    function reloadWith(keys) {
+        replace(m.file('edge.conf'), original.replace('[edge]\n', `[edge]\n${keys}\n`));
+        keeper.lines.length = 0;
+        keeper.signal('SIGHUP');
+    }
+
+    /** Returns the ID of the old process. */
+    async function handOver() {
+        const old = serving;
+        reloadWith(`settle_wait_ms = ${1000 + changes++}`);
+        serving = Number((await keeper.waitLine(/"took_over","pid":(\d+)/))[1]);
+        await keeper.waitLine(/^ready address/);
+        return old;
+    }
+
+    async function assertEndsWhole(answer) {
+        provider.finish();
+        assert.match(await answer.text(), /"finish_reason":"stop"[^]*\[DONE\]/);
+    }
+
+    await t.test('a mistyped file changes nothing', async () => {
+        reloadWith('wokers = 2');
+        await keeper.waitLine(/reload_failed.*wokers/);
+        await keeper.waitLine(/the reload of holdfast-edge failed/);
+        assert.equal((await m.call('gpt-4o-mini')).status, 200);
+    });
+
+    await t.test('the new process has the sandbox, and status --check passes throughout', async () => {
+        assert.equal((await status('--check', '--wait', '30')).status, 0);
+        const running = await stream();
+        let old = null;
+        const handedOver = handOver().then((pid) => { old = pid; });
+        do {
+            const check = await status('--check');
+            assert.equal(check.status, 0, check.stdout);
+        } while (old === null);
+        await handedOver;
+        await until('the old process in status', async () => (await status('--check')).json.edges.some((edge) => edge.old_process));
+        assert.equal((await status('--check')).status, 0);
+        assert.match((await onTerminal('holdfastctl', ['status', '--config', m.dir], { env: m.env })).shown, /draining \(old process\)/);
+        assert.equal(sandboxOf(serving), sandboxOf(old));
+        await assertEndsWhole(running);
+        await ended(old);
+        const { edges, attention } = (await status()).json;
+        assert.deepEqual([edges.length, attention.filter(({ kind }) => kind === 'mixed_versions')], [1, []]);
+    });
+
+    await t.test('a killed edge is replaced while an old process finishes its stream', async () => {
+        const running = await stream();
+        const old = await handOver();
+        keeper.lines.length = 0;
+        process.kill(serving, 'SIGKILL');
+        await keeper.waitLine(/^ready address/);
+        await m.serves();
+        await assertEndsWhole(running);
+        await ended(old);
+    });
+
+    await t.test('an edge serves again if the new process is killed while both accept calls', async () => {
+        const running = await stream();
+        const { 'holdfast-ledger': node, 'holdfast-edge': old } = childrenOf(keeper.pid);
+        process.kill(node, 'SIGSTOP');
+        reloadWith('settle_wait_ms = 999');
+        const [, successor] = await keeper.waitLine(/"taking_over","pid":(\d+)/);
+        process.kill(old, 'SIGSTOP');
+        process.kill(node, 'SIGCONT');
+        await keeper.waitLine(/took_over/);
+        process.kill(Number(successor), 'SIGKILL');
+        await keeper.waitLine(/holdfast-edge ended by signal 9/);
+        process.kill(old, 'SIGCONT');
+        await keeper.waitLine(/^ready address/);
+        await m.serves();
+        await assertEndsWhole(running);
+        await ended(old);
+    });
+
+    await t.test('status --check fails while the only edge drains', async () => {
+        const running = await stream();
+        keeper.lines.length = 0;
+        keeper.signal('SIGUSR1');
+        await until('the drain', async () => (await status()).json.edges.every((edge) => edge.state !== 'serving'));
+        const check = await status('--check');
+        assert.deepEqual([check.status, check.json.attention.filter(({ kind }) => kind === 'missing_edge').length], [4, 1]);
+        await assertEndsWhole(running);
+        await keeper.waitLine(/^ready address/);
+        await m.serves();
+        serving = childrenOf(keeper.pid)['holdfast-edge'];
+    });
+
+    await t.test('SIGTERM stops the node only after the old process', async () => {
+        const running = await stream();
+        const node = childrenOf(keeper.pid)['holdfast-ledger'];
+        await handOver();
+        keeper.signal('SIGTERM');
+        await ended(serving);
+        assert.ok(isAlive(node));
+        await assertEndsWhole(running);
+        assert.equal((await keeper.exited).code, 0);
+        assert.match(keeper.lines.join('\n'), /("ended","abandoned_holds":0[^]*){2}"event":"stopping"/);
+    });
+});

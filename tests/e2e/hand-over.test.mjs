@@ -1,0 +1,377 @@
+// SPDX-License-Identifier: Apache-2.0
+// F113: a reload replaces the edge's process, and no call notices. The test takes the part of systemd.
+// Every call costs one cent, so even the charge of a killed stream must equal its bill.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { Agent } from 'node:https';
+import { join } from 'node:path';
+import test, { after, afterEach, beforeEach } from 'node:test';
+import { Cluster } from './lib/cluster.mjs';
+import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
+import { GatedProvider, Reload, ended, install } from './lib/hand-over.mjs';
+import { freePorts, program } from './lib/place.mjs';
+import { Program, run } from './lib/process.mjs';
+import { hangUp, replace } from './lib/reload.mjs';
+import { isAlive } from './lib/set-up.mjs';
+import { Tenant, chat, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const CENT = 10_000_000;
+const provider = new GatedProvider();
+const clock = new FastClock({ after });
+const cluster = Cluster.make({ after }, { nodes: 1, edges: 1, env: clock.env, providerUrl: await provider.listen({ after }), initArgs: ['--web-port', '0'] });
+await cluster.init();
+await cluster.startNode(1);
+await cluster.leader();
+await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.01', max_input_tokens: 1000 }) });
+
+const [metricsPort, otherPort] = await freePorts(2);
+const url = cluster.edgeUrl(1);
+const command = join(cluster.dir, 'holdfast-edge');
+const conf = join(cluster.dir, 'edge-1.conf');
+const original = readFileSync(conf, 'utf8').replace('workers = 1\n', '');
+const configure = (keys, text = original) => replace(conf, text.replace('[edge]\n', `[edge]\nmetrics = 127.0.0.1:${metricsPort}\n${keys}\n`));
+const upgrade = () => install(program('holdfast-edge'), command);
+const signalNode = (name) => cluster.nodes.get(1).signal(name);
+let tenant, key, first, serving, reloads;
+
+async function startEdge() {
+    await cluster.startEdge(1, { instead: command });
+    await edgesReady(cluster);
+    first = cluster.edges.get(1);
+    serving = first.pid;
+}
+
+beforeEach(async (t) => {
+    upgrade();
+    configure('workers = 2');
+    await startEdge();
+    tenant = await Tenant.create(cluster, t.name.slice(0, 60).replaceAll(/\W/g, '-'), { deposit: '1000' });
+    key = await tenant.key('k');
+    provider.billed = 0;
+    reloads = [];
+});
+
+afterEach(async () => {
+    signalNode('SIGCONT');
+    provider.finish();
+    for (const pid of reloads.map((one) => one.find('taking_over')?.pid).filter(isAlive)) {
+        process.kill(pid, 'SIGKILL');
+        await ended(pid);
+    }
+    await cluster.killEdge(1);
+});
+
+function beginReload(env = {}) {
+    reloads.push(new Reload({ command, conf, pid: serving, env: { ...cluster.env, ...env } }));
+    return reloads.at(-1);
+}
+
+/** Returns the ID of the old process. */
+async function handOver(env) {
+    const [old, reload] = [serving, beginReload(env)];
+    assert.equal(await reload.status, 0, reload.output.story());
+    serving = (await reload.logged('took_over')).pid;
+    return old;
+}
+
+async function assertReloadFails(status, cause) {
+    const reload = beginReload();
+    assert.equal(await reload.status, status);
+    await reload.says(cause);
+}
+
+const call = (agent = false, apiKey = key.api_key) => post(url, apiKey, chat('flat'), { agent });
+const isWhole = ({ body }) => body.includes('data: [DONE]') && !body.includes('holdfast ended');
+const scrape = async () => (await fetch(`http://127.0.0.1:${metricsPort}/metrics`, { headers: { connection: 'close' } })).text();
+
+/** Starts a stream, and returns {answer} when it has shown text. */
+async function stream() {
+    const { promise: begun, resolve } = Promise.withResolvers();
+    const answer = post(url, key.api_key, chat('flat', { stream: true }), { agent: false, onData: resolve });
+    await Promise.race([begun, answer]);
+    return { answer };
+}
+
+async function assertStreamsEndWhole(streams) {
+    provider.finish();
+    for (const { answer } of streams) {
+        assert.ok(isWhole(await answer), (await answer).body.toString());
+    }
+}
+
+/** Runs `work` beside clients that never retry, on new and on kept connections. */
+async function underLoad(work) {
+    const kept = new Agent({ keepAlive: true });
+    let done = false;
+    const failures = [];
+    const clients = [false, false, kept, kept].map(async (agent) => {
+        while (!done) {
+            const { status, message, body } = await call(agent).catch((error) => error);
+            if (status !== 200) {
+                failures.push(message ?? body.toString());
+            }
+        }
+    });
+    try {
+        await work();
+    } finally {
+        done = true;
+        await Promise.all(clients);
+        kept.destroy();
+    }
+    assert.deepEqual(failures, []);
+}
+
+async function assertChargesEqualBill() {
+    assert.ok(provider.billed > 0);
+    assert.equal((await tenant.quiet()).usage_nanos, provider.billed * CENT);
+}
+
+test('F113 any change is applied under load, until four old processes run', async (t) => {
+    const streams = [], old = [];
+    const changes = [
+        () => upgrade(),
+        () => configure('workers = 3'),
+        () => configure('workers = 1\nheader_prefix = x-changed'),
+        () => ({ A_NEW_VARIABLE: '1' }),
+    ];
+    await underLoad(async () => {
+        for (const change of changes) {
+            streams.push(await stream());
+            old.push(await handOver(change()));
+        }
+        assert.equal((await call()).headers['x-changed-request-cost'], '0.01');
+        assert.match(await scrape(), /^holdfast_edge_draining 0$/m);
+        assert.equal((await fetch(`${cluster.made.web}/`)).status, 200);
+        await assertReloadFails(1, /4 old processes are still finishing their calls/);
+    });
+    const { edges, attention } = await cluster.ctl('status');
+    assert.deepEqual(edges.filter((edge) => edge.old_process).map((edge) => edge.state), Array(4).fill('draining'));
+    assert.deepEqual(attention.filter((line) => /edge/.test(line.kind)), []);
+
+    await assertStreamsEndWhole(streams);
+    await Promise.all(old.map(ended));
+    assert.deepEqual((await cluster.ctl('status')).edges.map((edge) => edge.state), ['serving']);
+    await handOver();
+    await assertChargesEqualBill();
+    t.diagnostic(`${provider.billed} calls`);
+});
+
+test('F113 the address widens and narrows on the same port under load', async () => {
+    await underLoad(async () => {
+        for (const host of ['127.0.0.1', '0.0.0.0', '127.0.0.1']) {
+            upgrade();
+            configure('workers = 2', original.replace('listen = 127.0.0.1', `listen = ${host}`));
+            await handOver();
+        }
+    });
+    await assertChargesEqualBill();
+});
+
+test('F113 a reload keeps the process if SIGHUP is enough, and SIGHUP never replaces it', async () => {
+    configure('workers = 2', `${original}\n[alias other]\nmodels = flat\n`);
+    const reload = beginReload({ JOURNAL_STREAM: '8:1', MAINPID: String(serving) });
+    assert.equal(await reload.status, 0);
+    assert.equal((await hangUp(first)).aliases, 1);
+    configure('workers = 1');
+    await hangUp(first);
+    await first.waitLine(/restart_needed.*workers/);
+    assert.equal(reload.find('taking_over'), undefined);
+    assert.equal((await call()).status, 200);
+});
+
+test('F113 a process that cannot hand over is left to SIGHUP', async () => {
+    upgrade();
+    const copy = join(cluster.dir, 'copy.conf');
+    replace(copy, readFileSync(conf));
+    for (const other of [{ pid: cluster.nodes.get(1).pid }, { conf: copy }]) {
+        reloads.push(new Reload({ command, conf, pid: serving, env: cluster.env, ...other }));
+        assert.equal(await reloads.at(-1).status, 0);
+        await reloads.at(-1).logged('no_hand_over');
+    }
+    assert.equal((await call()).status, 200);
+});
+
+test('F113 a failed hand-over changes nothing, and names its cause', async () => {
+    const running = await stream();
+    await underLoad(async () => {
+        configure('wokers = 2');
+        await assertReloadFails(2, /wokers/);
+        await first.waitLine(/reload_failed.*wokers/);
+
+        const taken = new URL(cluster.providerUrl).port;
+        configure('workers = 3\nheader_prefix = x-changed', original.replace(/(\[web\][^[]*?listen = \S+:)\d+/, `$1${taken}`));
+        await assertReloadFails(1, /cannot listen.*in use/);
+        await first.waitLine(/reload_failed.*in use/);
+    });
+
+    const nodes = readFileSync(join(cluster.dir, 'cluster.conf'), 'utf8');
+    replace(join(cluster.dir, 'other.conf'), nodes.replace(/(client = \S+:)\d+/, `$1${otherPort}`));
+    configure('workers = 3', original.replace('cluster.conf', 'other.conf').replace(/^state_dir = .*/m, 'state_dir = other-state'));
+    const lost = beginReload();
+    await lost.logged('taking_over');
+    assert.equal((await call()).status, 200);
+    await until('the new process to give up', async () => {
+        await clock.pass(5000, { each: () => provider.speak() });
+        return lost.find('cannot_start');
+    });
+    assert.equal(await lost.status, 1);
+    assert.match(lost.find('cannot_start').cause, /The ledger does not answer/);
+
+    assert.equal((await call()).headers['x-holdfast-request-cost'], '0.01');
+    assert.match(await scrape(), /^holdfast_edge_reload_failed 1$/m);
+    await assertStreamsEndWhole([running]);
+    await assertChargesEqualBill();
+});
+
+test('F113 an edge that shares the port and state_dir is not replaced', async (t) => {
+    configure('workers = 1\nshare_port = true');
+    const neighbour = new Program(command, ['--config', conf], { env: cluster.env });
+    t.after(() => neighbour.kill());
+    await neighbour.waitLine(/^ready/);
+    await underLoad(async () => ended(await handOver()));
+    assert.ok(!neighbour.lines.some((line) => line.includes('retiring')));
+    await assertChargesEqualBill();
+    assert.deepEqual(await neighbour.end(), { code: 0, signal: null });
+});
+
+test('F113 the new process names itself to systemd, and is not a child of the command', async (t) => {
+    const name = `holdfast-test-${process.pid}`;
+    const systemd = new Program('python3', ['-uc', `import socket
+s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+s.bind('\\0${name}')
+print('listening')
+message = s.recv(99).decode()
+parent = open('/proc/%s/stat' % message.split('=')[1]).read().split()[3]
+print(message, parent)
+s.recv(99)`]);
+    t.after(() => systemd.kill());
+    await systemd.waitLine(/listening/);
+    upgrade();
+    await handOver({ NOTIFY_SOCKET: `@${name}` });
+    const [, main, parent] = await systemd.waitLine(/^MAINPID=(\d+) (\d+)$/);
+    assert.equal(Number(main), serving);
+    assert.notEqual(Number(parent), reloads[0].output.pid);
+});
+
+test('F113 another user cannot ask for a hand-over', async (t) => {
+    const nobody = ['--reuid=65534', '--regid=65534', '--clear-groups'];
+    if ((await run('setpriv', [...nobody, 'true'], { check: false })).status !== 0) {
+        t.skip('this needs a second user');
+        return;
+    }
+    const [, name] = new RegExp(`@(holdfast-edge/\\d+/${serving})$`, 'm').exec(readFileSync('/proc/net/unix', 'utf8'));
+    const { stdout } = await run('setpriv', [...nobody, '/usr/bin/python3', '-c', `import socket
+s = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+s.connect('\\0${name}')
+print(s.recv(99))`], { env: { LD_PRELOAD: '' } });
+    assert.equal(stdout, "b''\n");
+    upgrade();
+    await handOver();
+});
+
+test('F113 an old process obeys revocations and pauses, and closes its connections', async (t) => {
+    const agents = [1, 2, 3].map(() => new Agent({ keepAlive: true }));
+    t.after(() => agents.forEach((agent) => agent.destroy()));
+    const revoked = await tenant.key('revoked');
+    upgrade();
+    await Promise.all(agents.map((agent) => call(agent, revoked.api_key)));
+    const old = await handOver();
+    const served = await call(agents[0]);
+    await tenant.ctl('key', 'revoke', '--key', String(revoked.key));
+    const refused = await call(agents[1], revoked.api_key);
+    await tenant.ctl('org', 'pause');
+    const paused = await call(agents[2]);
+    assert.deepEqual([served, refused, paused].map(({ status, headers }) => [status, headers.connection]), [[200, 'close'], [401, 'close'], [429, 'close']]);
+    await ended(old);
+    await assertChargesEqualBill();
+});
+
+test('F113 an old process gives its calls 15 minutes, or a longer drain_timeout_ms', async () => {
+    const pass = (minutes) => clock.pass(minutes * MINUTE_MS, { stepMs: 10_000, each: () => provider.speak() });
+    const usual = await stream();
+    configure('workers = 1\ndrain_timeout_ms = 1200000');
+    const hasty = await handOver();
+    const long = await stream();
+    upgrade();
+    await handOver();
+    await pass(14);
+    assert.equal((await tenant.show()).open_holds, 2);
+    await pass(2);
+    await ended(hasty);
+    assert.ok(!isWhole(await usual.answer));
+    await assertStreamsEndWhole([long]);
+    await assertChargesEqualBill();
+});
+
+test('F113 SIGTERM leaves an old process drain_timeout_ms, however often it comes', async () => {
+    const running = await stream();
+    upgrade();
+    const old = await handOver();
+    for (const count of [1, 2]) {
+        first.signal('SIGTERM');
+        await until('the signal', () => first.lines.filter((line) => line.includes('"draining"')).length === count);
+    }
+    await clock.pass(10_000, { each: () => provider.speak() });
+    assert.equal((await tenant.show()).open_holds, 1);
+    await clock.pass(30_000, { each: () => provider.speak() });
+    await ended(old);
+    assert.ok(!isWhole(await running.answer));
+    await assertChargesEqualBill();
+});
+
+/** Each function takes a hand-over to one point, and returns the new process. A stopped node or edge holds it there. */
+const POINTS = {
+    async 'after the sockets have passed'() {
+        signalNode('SIGSTOP');
+        return (await beginReload().logged('taking_over')).pid;
+    },
+    async 'while both accept calls'() {
+        const pid = await this['after the sockets have passed']();
+        first.signal('SIGSTOP');
+        signalNode('SIGCONT');
+        await reloads[0].logged('took_over');
+        return pid;
+    },
+    async 'after the retirement'() {
+        await handOver();
+        return serving;
+    },
+};
+
+for (const point of Object.keys(POINTS)) {
+    test(`F113 the old process is killed ${point}`, async () => {
+        const running = await stream();
+        upgrade();
+        await POINTS[point]();
+        await first.kill();
+        signalNode('SIGCONT');
+        assert.equal(await reloads[0].status, 0);
+        assert.ok((await running.answer).broken);
+        assert.equal((await call()).status, 200);
+        await assertChargesEqualBill();
+    });
+
+    test(`F113 the new process is killed ${point}`, async () => {
+        const running = await stream();
+        upgrade();
+        const pid = await POINTS[point]();
+        const hasServed = reloads[0].find('took_over') !== undefined;
+        if (hasServed) {
+            await stream();
+        }
+        process.kill(pid, 'SIGKILL');
+        await ended(pid);
+        first.signal('SIGCONT');
+        signalNode('SIGCONT');
+        assert.equal(await reloads[0].status, point === 'after the retirement' ? 0 : 1);
+        await assertStreamsEndWhole([running]);
+        if (hasServed) {
+            assert.deepEqual(await first.exited, { code: 0, signal: null });
+            await startEdge();
+        }
+        assert.equal((await call()).status, 200);
+        await assertChargesEqualBill();
+    });
+}
