@@ -123,10 +123,18 @@ bool proto_health_is_blocked(unsigned failure, int status)
     return failure == PROTO_FAILURE_unreachable && status == 403;
 }
 
+bool proto_health_is_retired(unsigned failure, int status)
+{
+    return failure == PROTO_FAILURE_not_found && (status == 401 || status == 403);
+}
+
 void proto_health_cause(const struct proto_provider_report *r, char out[PROTO_NAME_MAX])
 {
     struct proto_text t = proto_text_over(out, PROTO_NAME_MAX);
-    proto_text_put(&t, proto_failure_phrase(r->failure));
+    if (proto_health_is_retired(r->failure, r->status))
+        proto_text_put(&t, "has retired the API that the gateway calls");
+    else
+        proto_text_put(&t, proto_failure_phrase(r->failure));
     if (proto_health_is_blocked(r->failure, r->status))
         proto_text_put(&t, ": a web page came instead, perhaps from a proxy or firewall");
     if (r->status >= 300)

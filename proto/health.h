@@ -55,6 +55,12 @@ enum proto_outage_state proto_health_verdict(const struct proto_provider_report 
 /* Returns whether a web page has refused the try, as a proxy's block page does. Such a provider
  * counts as unreachable, which otherwise comes without a status. */
 bool proto_health_is_blocked(unsigned failure, int status);
+/* Returns whether the provider has retired the API. That counts as an unknown path, but has the
+ * status of a rejected key. */
+bool proto_health_is_retired(unsigned failure, int status);
+#define PROTO_HEALTH_RETIRED_ADVICE                                                                \
+    "Keep the key, and set base_url and dialects for the provider's current API. See 'A retired "  \
+    "API' in docs/providers/routes.md."
 /* Writes the latest failure, such as "refused the gateway's key (status 401)". */
 void proto_health_cause(const struct proto_provider_report *r, char out[PROTO_NAME_MAX]);
 

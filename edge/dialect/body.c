@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/body.h"
 
+#include "proto/provider/preset.h"
 #include "proto/text/each.h"
 
 #include <stdio.h>
@@ -121,6 +122,9 @@ enum edge_bound_member edge_body_bound_member(const struct edge_call *call,
     for (size_t i = 0; i < sizeof chosen / sizeof *chosen; i++)
         if (chosen[i] != EDGE_BOUND_AS_SENT)
             return chosen[i];
+    const struct provider_preset *host = route->provider->plain_host;
+    if (host != NULL && host->only_max_tokens)
+        return EDGE_BOUND_MAX_TOKENS;
     if (!edge_json_given(yyjson_obj_get(call->root, "max_completion_tokens")))
         return EDGE_BOUND_MAX_TOKENS;
     return edge_json_given(yyjson_obj_get(call->root, "max_tokens"))

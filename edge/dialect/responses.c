@@ -22,6 +22,7 @@ static const struct edge_cost_member members[] = {
     {"input", EDGE_COST_READ},
     {"max_output_tokens", EDGE_COST_READ},
     {"max_tool_calls", EDGE_COST_READ},
+    {"max_steps", EDGE_COST_READ}, /* Perplexity's */
     {"stream", EDGE_COST_READ},
     {"stream_options", EDGE_COST_READ},
     {"metadata", EDGE_COST_READ},
@@ -250,6 +251,10 @@ static bool read_tool_calls(struct edge_call *call, int64_t *calls, struct edge_
     /* A provider could take 0 for no limit. */
     if (!edge_body_number(call, "max_tool_calls", 1, EDGE_OUTPUT_MAX, calls, error))
         return false;
+    /* Perplexity limits its rounds of tools by a field of its own. */
+    int64_t steps = 0;
+    if (edge_json_count(yyjson_obj_get(call->root, "max_steps"), &steps))
+        *calls = MAX(*calls, steps);
     if (*calls > EDGE_HOSTED_MAX) {
         call->parts.unbounded = "max_tool_calls";
         *calls = EDGE_HOSTED_MAX;
@@ -398,9 +403,12 @@ static bool has_failed(yyjson_val *item)
     return yyjson_equals_str(yyjson_obj_get(item, "status"), "failed");
 }
 
-/* OpenAI bills a search, but not the reading of a page that the search has found. */
+/* OpenAI bills a search, but not the reading of a page that the search has found. Perplexity shows
+ * a search only by its results. */
 static bool is_billed_search(yyjson_val *item)
 {
+    if (edge_json_is(item, "search_results"))
+        return true;
     yyjson_val *action = yyjson_obj_get(item, "action");
     return edge_json_is(item, "web_search_call") && !edge_json_is(action, "open_page") &&
            !edge_json_is(action, "find_in_page");
@@ -410,7 +418,7 @@ static bool is_billed_search(yyjson_val *item)
 static bool is_hosted_call(yyjson_val *item)
 {
     static const char *const calls[] = {"web_search_call", "image_generation_call",
-                                        "tool_search_call", "clock_call", NULL};
+                                        "tool_search_call", "clock_call", "search_results", NULL};
     return edge_json_among(yyjson_obj_get(item, "type"), calls) && !runs_in_client(item);
 }
 

@@ -33,7 +33,7 @@ static const struct known input[] = {
     NUMBER("video_tokens"), NUMBER("cache_write_tokens"), NUMBER("cache_creation_tokens"),
     NUMBER("cached_creation_tokens"), NUMBER("cache_creation_input_tokens"),
     {"cache_creation_token_details", writes}, {"cache_creation", writes},
-    {"cache_write_tokens_details", writes}, END};
+    {"cache_write_tokens_details", writes}, NUMBER("cache_read_input_tokens"), END};
 
 /* Predicted tokens are a part of the completion. */
 static const struct known output[] = {
@@ -47,6 +47,8 @@ static const struct known server_tools[] = {
     END};
 
 static const struct known xai_tools[] = {NUMBER("web_search_calls"), END};
+
+static const struct known perplexity_tools[] = {{"search_web", any}, {"web_search", any}, END};
 
 static const struct known attempt[] = {
     NUMBER("input_tokens"), NUMBER("output_tokens"), NUMBER("cache_read_input_tokens"),
@@ -70,6 +72,7 @@ static const struct known usage[] = {
     NUMBER("prompt_cache_hit_tokens"), NUMBER("cached_tokens"), NUMBER("num_cached_tokens"),
     NUMBER("cache_write_tokens"), NUMBER("reasoning_tokens"), NUMBER("seconds"),
     NUMBER("prompt_audio_seconds"), NUMBER("search_units"), {"cost", any},
+    {"tool_calls_details", perplexity_tools},
     /* These repeat other counts, or are times and sums of money. */
     NUMBER("prompt_cache_miss_tokens"), NUMBER("num_server_side_tools_used"), NUMBER("queue_time"),
     NUMBER("prompt_time"), NUMBER("completion_time"), NUMBER("total_time"),

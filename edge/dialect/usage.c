@@ -36,6 +36,7 @@ static const struct {
     {FIELD(completion), USAGE, NAME("output_tokens")},
     {FIELD(total), USAGE, NAME("total_tokens")},
     {FIELD(cached), INPUT, NAME("cached_tokens")},
+    {FIELD(cached), INPUT, NAME("cache_read_input_tokens")},
     {FIELD(cached), USAGE, NAME("cache_read_input_tokens")},
     {FIELD(cached), USAGE, NAME("prompt_cache_hit_tokens")},
     {FIELD(cached), USAGE, NAME("cached_tokens")},
@@ -150,6 +151,18 @@ static void read_lifetimes(struct edge_usage *u, yyjson_val *writes)
     }
 }
 
+/* Perplexity lists the calls of each tool. It has two names for its search. */
+static int64_t listed_searches(yyjson_val *object)
+{
+    yyjson_val *tools = yyjson_obj_get(object, "tool_calls_details");
+    if (tools == NULL)
+        return 0;
+    yyjson_val *calls = yyjson_obj_get(either(tools, "search_web", "web_search"), "invocation");
+    if (!yyjson_is_raw(calls))
+        return 0;
+    return tokens(calls);
+}
+
 /* Reads one report into *u, which is zero before. If it has one number under several names, the
  * highest counts, because gateways fill names that they do not use with zeros. */
 static void read_tokens(struct edge_usage *u, yyjson_val *object)
@@ -177,6 +190,7 @@ static void read_tokens(struct edge_usage *u, yyjson_val *object)
         const int64_t n = tokens(value);
         *field_of(u, i) = MAX(*field_of(u, i), n);
     }
+    u->searches = MAX(u->searches, listed_searches(object));
     u->cache_write = MAX(u->cache_write, u->cache_write_5m + u->cache_write_1h);
     yyjson_val *prompt = yyjson_obj_get(object, "prompt_tokens");
     if (names_number(object, "input_tokens") && (!yyjson_is_raw(prompt) || tokens(prompt) == 0))

@@ -29,6 +29,7 @@
 #include "proto/base/log.h"
 #include "proto/base/shell.h"
 #include "proto/base/web_page.h"
+#include "proto/health.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
 
@@ -393,6 +394,9 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
     (void)exchange_translate_answer(x); /* a proxy's error page passes as it is */
     if (is_blocked)
         fail(x, "provider_misconfigured", "The call has failed: " BASE_WEB_PAGE_CAUSE ".");
+    else if (complete && edge_api_is_retired(x->reply.status, exchange_error_text(x)))
+        fail(x, "provider_misconfigured",
+             "The provider has retired this API. For the operator: " PROTO_HEALTH_RETIRED_ADVICE);
     else if (complete && exchange_blames_gateway(x)) /* the client cannot mend it */
         fail(x, "provider_misconfigured", "The provider did not accept the gateway's call.");
     else if (complete && !explain_caps(x) && !explain_missing_api(x) &&

@@ -3,6 +3,7 @@
 
 #include "edge/dialect/body.h"
 #include "edge/mirror/listed.h"
+#include "edge/target/cause.h"
 #include "edge/target/path.h"
 #include "edge/target/request.h"
 #include "edge/translate/betas.h"
@@ -46,7 +47,7 @@ bool probe_call_is_blocked(const struct probe_call *c)
 
 bool probe_call_locked_out(const struct probe_call *c)
 {
-    if (probe_call_is_blocked(c))
+    if (probe_call_is_blocked(c) || edge_api_is_retired(c->status, probe_call_text(c)))
         return false;
     if (c->status >= 401 && c->status <= 403)
         return true;

@@ -119,6 +119,16 @@ static void warn_if_host_is_hidden(struct provider_job *j, const char *name,
                           preset->name, preset->title);
 }
 
+/* Returns the plain host that the operator has chosen, or whose host name the URL has, or NULL. A
+ * provider's name is not enough, because a relay of that name may speak other APIs. */
+static const struct provider_preset *plain_host_of(const struct provider_preset *preset,
+                                                   const char *url)
+{
+    if (provider_preset_is_plain(preset))
+        return preset;
+    return provider_plain_host("", preset->name, url);
+}
+
 static bool add_section(struct provider_job *j, const char *name,
                         const struct provider_preset *preset)
 {
@@ -142,11 +152,14 @@ static bool add_section(struct provider_job *j, const char *name,
     const struct edge_provider_kind *kind = kind_of(s, url);
     if (kind == NULL)
         return true;
+    const struct provider_preset *host = plain_host_of(preset, url);
+    if (host != NULL && section_get(s, "dialects") == NULL)
+        section_set(s, "dialects", host->new_dialects);
     set_dialects(j, s, kind, url);
     complete_translate(s);
     if (kind->counters != 0 && section_get(s, "count_input") == NULL)
         section_set(s, "count_input", "all");
-    provider_new_defaults_add(j, s, kind);
+    provider_new_defaults_add(j, s, kind, host);
     return true;
 }
 

@@ -162,9 +162,11 @@ void provider_usual_models_append(struct provider_job *j, const char *name,
 void provider_usual_prices_write(struct provider_job *j);
 
 /* ---- new_defaults.c ---- */
-/* Gives a new provider the defaults that wait for a feature level. Below that level, it warns. */
+/* Gives a new provider the defaults that wait for a feature level. Below that level, it warns.
+ * `host` is the plain host (proto/provider/preset.h), or NULL. */
 void provider_new_defaults_add(struct provider_job *j, struct section *s,
-                               const struct edge_provider_kind *kind);
+                               const struct edge_provider_kind *kind,
+                               const struct provider_preset *host);
 /* Warns of each such value that j->edited has below its level. The operator may have typed the
  * value, or a version from 0.19.0 to 0.21.0 has written it. */
 void provider_new_defaults_check(struct provider_job *j);

@@ -4,9 +4,11 @@
 #include "edge/providers/job.h"
 
 #include "edge/probe/quote.h"
+#include "edge/target/cause.h"
 #include "edge/target/request.h"
 #include "proto/base/clock.h"
 #include "proto/base/web_page.h"
+#include "proto/health.h"
 #include "proto/provider/preset.h"
 #include "proto/text/printed.h"
 
@@ -90,6 +92,8 @@ static void send_empty_call(struct provider_job *j)
                                     .body = body,
                                     .body_len = strlen(body),
                                     .fields = {"Content-Type: application/json"}};
+    if (!edge_provider_speaks(j->check.provider, "/chat"))
+        request.path = "/responses";
     j->check.is_call = true;
     ask(j, &request);
 }
@@ -97,7 +101,9 @@ static void send_empty_call(struct provider_job *j)
 static enum provider_check method_of(const struct provider_job *j)
 {
     const struct edge_provider *p = j->check.provider;
-    if (p->server.credential == NULL || !edge_provider_speaks(p, "/chat"))
+    const bool takes_call = edge_provider_speaks(p, "/chat") ||
+                            (p->plain_host != NULL && edge_provider_speaks(p, "/responses"));
+    if (p->server.credential == NULL || !takes_call)
         return PROVIDER_CHECK_BY_GET;
     return preset_of(j)->key_check;
 }
@@ -162,10 +168,13 @@ static void on_answer(void *arg, struct fetch_call *call)
     struct answer a = {.status = call->status,
                        .refuses = is_refusal(call->status, body),
                        .lacks_list = strstr(body, "UnknownOperationException") != NULL};
+    const bool is_retired = edge_api_is_retired(call->status, body);
     (void)probe_quote(j->check.provider, has_body ? body : call->why, a.words);
     fetch_free(call);
     j->check.fetch = NULL;
-    if (is_page && a.status != 401 && (a.refuses || !j->check.is_call))
+    if (is_retired)
+        leave_unchecked(j, a.status, "it has retired this API. " PROTO_HEALTH_RETIRED_ADVICE);
+    else if (is_page && a.status != 401 && (a.refuses || !j->check.is_call))
         judge_page(j, &a);
     else if (j->check.is_call)
         judge_call(j, &a);

@@ -9,32 +9,36 @@
 
 #include <strings.h>
 
+struct new_provider {
+    const struct section *section;
+    const struct edge_provider_kind *kind;
+    const struct provider_preset *host;
+};
+
 struct new_default {
     const char *key, *value;
     bool is_new_key; /* An older edge refuses the key with any value. */
     uint32_t level;  /* The first feature level whose release loads the value. */
-    bool (*suits)(const struct section *s, const struct edge_provider_kind *kind);
+    bool (*suits)(const struct new_provider *p);
     /* The warning says what is missing, around the provider's name, and what the value is for. */
     const char *before_name, *after_name, *purpose;
 };
 
-static bool has_hosts(const struct section *s, const struct edge_provider_kind *kind)
+static bool has_hosts(const struct new_provider *p)
 {
-    (void)s;
-    const struct provider_preset *preset = provider_preset_named(kind->name);
+    const struct provider_preset *preset = provider_preset_named(p->kind->name);
     return preset != NULL && preset->caps_hosts;
 }
 
-static bool reports_cost(const struct section *s, const struct edge_provider_kind *kind)
+static bool reports_cost(const struct new_provider *p)
 {
-    (void)s;
-    return kind->reports_cost;
+    return p->kind->reports_cost || (p->host != NULL && p->host->trusts_cost);
 }
 
-static bool serves_claude(const struct section *s, const struct edge_provider_kind *kind)
+static bool serves_claude(const struct new_provider *p)
 {
-    return provider_preset_serves_claude(kind->name, section_get(s, "base_url"),
-                                         section_get(s, "dialects"));
+    return provider_preset_serves_claude(p->kind->name, section_get(p->section, "base_url"),
+                                         section_get(p->section, "dialects"));
 }
 
 static const struct new_default defaults[] = {
@@ -69,10 +73,12 @@ static bool is_in_force(const struct provider_job *j, const struct new_default *
 }
 
 void provider_new_defaults_add(struct provider_job *j, struct section *s,
-                               const struct edge_provider_kind *kind)
+                               const struct edge_provider_kind *kind,
+                               const struct provider_preset *host)
 {
+    const struct new_provider provider = {s, kind, host};
     for (const struct new_default *d = defaults; d < defaults + DEFAULTS; d++) {
-        if (section_get(s, d->key) != NULL || !d->suits(s, kind))
+        if (section_get(s, d->key) != NULL || !d->suits(&provider))
             continue;
         if (is_in_force(j, d))
             section_set(s, d->key, d->value);

@@ -64,6 +64,21 @@ enum edge_cause edge_cause_of(int status, const char *words)
     return EDGE_CAUSE_NONE;
 }
 
+bool edge_api_is_retired(int status, const char *error)
+{
+    /* The first two are Perplexity's codes. */
+    static const char *const phrases[] = {
+        "chat_completions_not_available", "api_migration_required", "api has been retired",
+        "api has been discontinued",      "api is no longer",       "endpoint has been retired",
+        "endpoint has been discontinued", "endpoint is no longer"};
+    if (status != 401 && status != 403)
+        return false;
+    for (size_t i = 0; i < sizeof phrases / sizeof *phrases; i++)
+        if (strcasestr(error, phrases[i]) != NULL)
+            return true;
+    return false;
+}
+
 static uint64_t bounded_wait_ms(double ms)
 {
     return ms > 0 ? (uint64_t)MIN(ms, EDGE_BREAKER_PAUSE_MAX_MS) : 0;

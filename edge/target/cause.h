@@ -5,6 +5,7 @@
 #ifndef HOLDFAST_EDGE_TARGET_CAUSE_H
 #define HOLDFAST_EDGE_TARGET_CAUSE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -17,6 +18,10 @@ enum edge_cause {
 
 /* `words` are the error's strings, without those that quote the request. */
 enum edge_cause edge_cause_of(int status, const char *words);
+
+/* Returns whether a response says that the provider has retired the API, with a status that
+ * otherwise rejects a key. */
+bool edge_api_is_retired(int status, const char *error);
 
 /* Reads the headers Retry-After and retry-after-ms; either may be NULL. Returns milliseconds, at
  * most EDGE_BREAKER_PAUSE_MAX_MS, or 0 if neither names a wait. now_s is the wall clock. */

@@ -42,7 +42,8 @@ void edge_outcomes_failed(struct edge_outcomes *o, enum proto_failure failure, i
                           struct proto_str error)
 {
     pthread_mutex_lock(&o->lock);
-    if (needs_operator(failure) || proto_health_is_blocked(failure, status))
+    if (needs_operator(failure) || proto_health_is_blocked(failure, status) ||
+        proto_health_is_retired(failure, status))
         o->streak = PROTO_HEALTH_STREAK;
     else if (o->streak < PROTO_HEALTH_STREAK)
         o->streak++;

@@ -10,8 +10,10 @@
 
 /* ---- providers ---- */
 
-static const char *advice_for(unsigned failure)
+static const char *advice_for(unsigned failure, int status)
 {
+    if (proto_health_is_retired(failure, status))
+        return PROTO_HEALTH_RETIRED_ADVICE;
     switch (failure) {
     case PROTO_FAILURE_key_refused:
         return "Replace the key on the Providers page, with 'holdfastctl provider set', or in "
@@ -43,8 +45,8 @@ static void add_provider(struct attention_list *list, const struct proto_provide
                        (unsigned)sum->failures, (unsigned)sum->calls, PROTO_HEALTH_WINDOW_S / 60);
     proto_health_cause(sum, cause);
     const int64_t since_us = sum->since_us != 0 ? sum->since_us : sum->failed_us;
-    attention_say(list, kind, p->name, since_us, advice_for(sum->failure), "The provider %s %s. %s",
-                  p->name, cause, counts);
+    attention_say(list, kind, p->name, since_us, advice_for(sum->failure, sum->status),
+                  "The provider %s %s. %s", p->name, cause, counts);
 }
 
 static void add_providers(struct attention_list *list, const struct reports *reports)

@@ -61,9 +61,12 @@ static int pixel_price(struct proto_str name, yyjson_val *v, struct proto_price 
     return prices_point(price, PROTO_CLASS_standard, PROTO_UNIT_image, 0, whole);
 }
 
-/* "search" must begin a word, so "research" does not count. */
+/* "search" must begin a word, so "research" does not count. In Perplexity's Responses API, a model
+ * has its maker's prefix, and searches only with a tool. */
 bool prices_always_searches(struct proto_str name)
 {
+    if (prices_among(name, "perplexity/perplexity/*"))
+        return false;
     for (uint32_t i = 0; i + 6 <= name.n; i++)
         if (memcmp(name.p + i, "search", 6) == 0 &&
             (i == 0 || name.p[i - 1] < 'a' || name.p[i - 1] > 'z'))

@@ -47,7 +47,8 @@ struct provider_preset {
     /* The default of the setting `dialects`. NULL: they depend on the server and its version. */
     const char *dialects;
     const char *dialects_urls; /* They hold for the URLs that match these patterns. NULL: all. */
-    /* A new provider at its own host gets these `dialects`. NULL: it keeps the default. */
+    /* A new provider at its own host gets these `dialects`, and a plain host gets them at any URL.
+     * NULL: it keeps the default. */
     const char *new_dialects;
     /* The routes that it gets. NULL: its models' names have no own prefix. */
     const char *models;
@@ -61,7 +62,8 @@ struct provider_preset {
     bool anthropic_apart; /* Below a path with /anthropic/, it speaks only that API. */
     bool has_counter;     /* It counts tokens for free. */
     bool caps_hosts;      /* A new provider gets `cap_hosts = true`. */
-    bool trusts_cost;     /* `setup` gives it `trust_cost = auto`. */
+    bool trusts_cost;     /* A new provider gets `trust_cost = auto`. */
+    bool only_max_tokens; /* This plain host's chats have no `max_completion_tokens`. */
     bool keyless;         /* It may run without a key. */
     bool self_hosted;     /* The operator runs it, so its models have no public price. */
 };

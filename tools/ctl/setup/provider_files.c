@@ -106,7 +106,8 @@ static void add_preset(struct sections *all, const struct providers *p)
     if (strcmp(name, "other") == 0 || provider_preset_is_plain(p->preset))
         kind = NULL; /* The edge may know its host. */
     struct section *s = add_provider(all, name, kind, &p->of_preset, true);
-    if (p->preset->new_dialects && strcmp(p->of_preset.url, p->preset->base_url) == 0)
+    if (p->preset->new_dialects &&
+        (provider_preset_is_plain(p->preset) || strcmp(p->of_preset.url, p->preset->base_url) == 0))
         section_set(s, "dialects", p->preset->new_dialects);
     if (p->preset->caps_hosts)
         section_set(s, "cap_hosts", "true");
