@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The file run.lock has three locks. The keeper alone holds that of byte 0, which names its process.
+ * The file run.lock has several locks. The keeper alone holds that of byte 0, which names its process.
  * Its children inherit that of byte 1: so after a keeper was killed, the next one can wait until
  * they are gone. From byte 2 on, the keeper locks one more byte at each start of its edge. That
- * shows other commands when a restart is done.
+ * shows other commands when a restart is done. From RELOADS_BYTE on, it locks one byte, and one more
+ * at the beginning and at the end of each reload.
  */
 #include "tools/ctl/setup/keeper.h"
 
@@ -30,7 +31,9 @@ enum {
     DAILY_DELAY_MS = 600000, /* The node recovers and catches up before its daily job begins. */
     DAY_S = 86400,
     STARTS_BYTE = 2,
-    STOP_MS = 30000, /* A child is killed if it takes longer to stop, beyond an edge's drain. */
+    RELOADS_BYTE = 1 << 30,
+    RELOAD_MS = 150000, /* for a reload that is under way, and the next one */
+    STOP_MS = 30000,    /* A child is killed if it takes longer to stop, beyond an edge's drain. */
 };
 
 /* As in the units: RestartPreventExitStatus. */
@@ -121,8 +124,29 @@ bool keeper_is_taken(const struct place *p)
 
 bool keeper_reload(const struct place *p)
 {
-    const struct flock lock = find_lock(p, 0);
-    return lock.l_type != F_UNLCK && lock.l_pid > 0 && kill(lock.l_pid, SIGHUP) == 0;
+    const struct flock lock = find_lock(p, 0), before = find_lock(p, RELOADS_BYTE);
+    const uint64_t until_ms = base_mono_ms() + RELOAD_MS;
+    if (lock.l_type == F_UNLCK || lock.l_pid <= 0 || kill(lock.l_pid, SIGHUP) != 0)
+        return false;
+    if (before.l_type == F_UNLCK) /* A keeper before 0.24.0 only forwards the signal. */
+        return true;
+    off_t done = before.l_len + 2;
+    if (before.l_len % 2 == 0) /* The reload that is under way may have read the old files. */
+        done++;
+    while (keeper_is_taken(p) && find_lock(p, RELOADS_BYTE).l_len < done &&
+           base_mono_ms() < until_ms)
+        (void)usleep(WATCH_MS * 1000);
+    return true;
+}
+
+static void show_reloading(struct keeper *k, bool is_reloading)
+{
+    struct flock lock = lock_of(RELOADS_BYTE);
+    const bool was_reloading = k->reload_steps % 2 == 1;
+    if (is_reloading != was_reloading)
+        k->reload_steps++;
+    lock.l_len = 1 + (off_t)k->reload_steps;
+    (void)fcntl(k->lock, F_SETLK, &lock);
 }
 
 /* Returns how long a child may take to stop, if it starts with today's configuration. */
@@ -234,6 +258,8 @@ int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool qui
         k->captured = child_capture();
     (void)signal(SIGPIPE, SIG_IGN);
     (void)sigprocmask(SIG_BLOCK, &set, NULL);
+    if (rv == CTL_OK)
+        show_reloading(k, false);
     return rv;
 }
 
@@ -343,11 +369,14 @@ static void follow_successor(struct keeper *k, int status)
 static void offer_reload(struct keeper *k)
 {
     const struct keeper_child *edge = &k->child[KEEPER_EDGE];
+    show_reloading(k, k->edges.successor > 0);
     if (!k->edges.is_reload_due || k->edges.successor > 0)
         return;
     k->edges.is_reload_due = false;
+    show_reloading(k, true);
     if (edge->pid > 0 && !k->stop && !edge->restarting && launch(k, KEEPER_EDGE, true) < 0)
         say("cannot reload holdfast-edge: %s\n", strerror(errno));
+    show_reloading(k, k->edges.successor > 0);
 }
 
 /* ---- signals ---- */
@@ -396,9 +425,9 @@ static bool take_signal(struct keeper *k, uint64_t ms)
         (void)kill(k->child[KEEPER_NODE].pid, SIGHUP);
     if (number == SIGHUP)
         k->edges.is_reload_due = true;
-    offer_reload(k);
     if (number == SIGUSR1)
         restart_edge(k);
+    offer_reload(k);
     return stop;
 }
 

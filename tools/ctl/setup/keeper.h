@@ -39,6 +39,7 @@ struct keeper {
     } daily;
     struct price_timer prices;
     struct keeper_edges edges;
+    unsigned reload_steps; /* This counts the beginnings and the ends of reloads. */
     struct keeper_child {
         pid_t pid;           /* The pid is 0 while the child is not running. */
         int status;          /* The child last exited with this status. */
@@ -53,7 +54,8 @@ struct keeper {
 
 /* Returns whether another keeper already supervises this installation. */
 bool keeper_is_taken(const struct place *p);
-/* Sends SIGHUP to that keeper. Returns false if none can be reached. */
+/* Sends SIGHUP to that keeper, and waits until it has handed over, passed the signal on, or given up.
+ * Returns false if no keeper can be reached. */
 bool keeper_reload(const struct place *p);
 /* Asks that keeper to restart its edge, and waits until the new process has begun. Returns false if
  * that does not happen. */
