@@ -290,7 +290,7 @@ static void drain_all(struct edge *edge, int number)
 static void on_retire(void *arg)
 {
     struct edge *edge = arg;
-    base_log(BASE_LOG_INFO, "retiring", BASE_I("pid", getpid()), NULL);
+    base_log(BASE_LOG_INFO, "retiring", NULL);
     pthread_mutex_lock(&edge->ending);
     edge->retired = true;
     end_service(edge, edge_worker_retire);

@@ -42,7 +42,8 @@ static bool limit_waits(int fd)
            setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) == 0;
 }
 
-/* Returns the descriptor if the other side has this user and, unless that is 0, this process ID. */
+/* Returns the descriptor if the other side has this user and, unless that is 0, this process ID.
+ * A process in another container has the ID 0 here, and may have the same user ID by chance. */
 static int check_peer(int fd, pid_t pid)
 {
     struct ucred peer;
@@ -50,8 +51,8 @@ static int check_peer(int fd, pid_t pid)
     if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0)
         return close_with(fd, -errno);
     if (pid != 0 && peer.pid != pid)
-        return close_with(fd, -ECONNREFUSED);
-    if (peer.uid != geteuid())
+        return close_with(fd, -EADDRINUSE);
+    if (peer.uid != geteuid() || peer.pid == 0)
         return close_with(fd, -EPERM);
     return fd;
 }

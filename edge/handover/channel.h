@@ -58,7 +58,8 @@ struct handover_peer {
 };
 
 /* The next three return a descriptor or a negative errno. -EPERM means that the other side belongs
- * to another user, and -ECONNREFUSED that the process has no such socket. */
+ * to another user or container, -ECONNREFUSED that the process has no such socket, and -EADDRINUSE
+ * that another process has the socket's name. */
 int handover_listen(void);
 int handover_accept(int listener);
 int handover_connect(pid_t pid);

@@ -117,7 +117,8 @@ bool handover_begin(struct handover_successor *s, char error[BASE_CONF_ERROR])
     const int fd = handover_connect(s->incumbent);
     if (fd == -EPERM)
         return fail(error, "only the user of the running edge can reload it", EPERM);
-    if (fd < 0 && fd != -ECONNREFUSED)
+    s->name_is_taken = fd == -EADDRINUSE;
+    if (fd < 0 && fd != -ECONNREFUSED && !s->name_is_taken)
         return fail(error, "cannot reach the running edge", -fd);
     if (fd >= 0)
         s->channel = fd;
@@ -142,6 +143,8 @@ static void remember(struct handover_successor *s, int fd, const char *state_dir
 int handover_ask(struct handover_successor *s, const char *identity, char error[BASE_CONF_ERROR])
 {
     struct handover_message m;
+    if (s->name_is_taken)
+        return leave_to_sighup("another program has taken the name of the running edge's socket");
     if (s->channel < 0)
         return leave_to_sighup("the running edge is older than 0.24.0, or has a wrapper");
     (void)handover_send(s->channel, HANDOVER_ASK, identity, -1); /* A refusal may wait already. */
@@ -165,8 +168,7 @@ int handover_ask(struct handover_successor *s, const char *identity, char error[
             break;
         case HANDOVER_OFFER:
             remember(s, fcntl(s->channel, F_DUPFD_CLOEXEC, 0), m.text);
-            base_log(BASE_LOG_INFO, "taking_over", BASE_I("pid", getpid()),
-                     BASE_I("old_pid", s->incumbent), NULL);
+            base_log(BASE_LOG_INFO, "taking_over", BASE_I("old_pid", s->incumbent), NULL);
             return 1;
         default:
             if (m.fd >= 0)
@@ -219,8 +221,7 @@ void handover_finish(struct handover_successor *s)
 {
     struct handover_message answer;
     const bool sent = handover_send(s->channel, HANDOVER_RETIRE, "", -1);
-    base_log(BASE_LOG_INFO, "took_over", BASE_I("pid", getpid()), BASE_I("old_pid", s->incumbent),
-             NULL);
+    base_log(BASE_LOG_INFO, "took_over", BASE_I("old_pid", s->incumbent), NULL);
     if (sent) /* This process serves, whether or not the answer comes. */
         (void)handover_receive(s->channel, &answer);
     tell_supervisor(s, HAND_OVER_DONE);

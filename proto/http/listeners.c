@@ -76,6 +76,18 @@ unsigned http_listeners_count(void)
     return n;
 }
 
+bool http_listeners_overlap(const struct sockaddr_storage *address)
+{
+    bool found = false;
+    pthread_mutex_lock(&mutex);
+    for (unsigned i = 0; i < in_use.n && !found; i++) {
+        const struct sockaddr_storage bound = address_of(in_use.fd[i]);
+        found = matches(address, &bound, true) || matches(&bound, address, true);
+    }
+    pthread_mutex_unlock(&mutex);
+    return found;
+}
+
 int http_listeners_copy(int fds[HTTP_LISTENERS_MAX])
 {
     int n = 0, rv = 0;

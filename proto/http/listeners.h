@@ -43,6 +43,8 @@ __attribute__((warn_unused_result)) int http_server_listen(struct http_server *s
 /* Returns an inherited socket with this address, or -1. With `or_covered`, a wildcard address also
  * matches the other addresses of its family and port. */
 int http_listeners_take(const struct sockaddr_storage *address, bool or_covered);
+/* Returns whether a socket in use has this address, or if either address covers the other. */
+bool http_listeners_overlap(const struct sockaddr_storage *address);
 void http_listeners_add(int fd);
 void http_listeners_remove(int fd);
 

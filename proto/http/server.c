@@ -331,6 +331,16 @@ static int find_address(const char *name, uint16_t port, struct sockaddr_storage
     return 0;
 }
 
+/* On standby, the kernel finds no conflict between two servers of this process, because their new
+ * sockets do not listen yet. */
+static bool is_ours_on_standby(const char *name, uint16_t port)
+{
+    struct sockaddr_storage addr;
+    socklen_t len;
+    return http_listeners_on_standby() && find_address(name, port, &addr, &len) == 0 &&
+           http_listeners_overlap(&addr);
+}
+
 /* uv_tcp_bind cannot set SO_REUSEPORT before libuv 1.49, so the socket is made here. */
 static int bind_socket(int *out, const char *name, uint16_t port, bool share)
 {
@@ -339,6 +349,8 @@ static int bind_socket(int *out, const char *name, uint16_t port, bool share)
     int rv = find_address(name, port, &addr, &len);
     if (rv)
         return rv;
+    if (!share && is_ours_on_standby(name, port))
+        return -EADDRINUSE;
     *out = http_listeners_take(&addr, false);
     if (*out >= 0)
         return 0;
@@ -360,6 +372,8 @@ static int bind_socket(int *out, const char *name, uint16_t port, bool share)
 int http_port_free(const char *address, uint16_t port)
 {
     int fd;
+    if (is_ours_on_standby(address, port))
+        return -EADDRINUSE;
     if (http_listeners_have_port(port))
         return 0;
     int rv = bind_socket(&fd, address, port, false);

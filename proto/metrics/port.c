@@ -14,13 +14,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { RETRY_MS = 250 };
+enum { RETRY_MS = 250, STANDBY_LOOK_MS = 10 };
 
 struct metrics_port {
     uv_loop_t loop;
     uv_thread_t thread;
     uv_async_t stop;
-    uv_timer_t retry; /* while another process has the port */
+    uv_timer_t retry; /* while another process has the port, and on standby */
     char host[256];
     uint16_t port;
     struct http_server *server; /* NULL: not yet */
@@ -91,6 +91,19 @@ static int open_loop(struct metrics_port *p)
     return rc;
 }
 
+/* A process on standby has counted nothing, and may never serve, so the old one answers scrapes. */
+static void on_standby_look(uv_timer_t *timer)
+{
+    struct metrics_port *p = timer->data;
+    if (http_listeners_on_standby()) {
+        (void)uv_timer_start(timer, on_standby_look, STANDBY_LOOK_MS, 0);
+        return;
+    }
+    const int rc = http_server_listen(p->server);
+    if (rc < 0) /* Another program has taken a new port since it was bound. */
+        base_log(BASE_LOG_ERROR, "cannot_start", BASE_S("cause", uv_strerror(rc)), NULL);
+}
+
 static int listen_on(struct metrics_port *p)
 {
     struct http_config config;
@@ -104,8 +117,8 @@ static int listen_on(struct metrics_port *p)
     config.handler.on_request = on_request;
     config.context = p;
     int rc = http_server_new(&p->server, &p->loop, &config);
-    if (rc == 0) /* Scrapes need not wait for the end of a standby. */
-        rc = http_server_listen(p->server);
+    if (rc == 0) /* This also ends the retries. */
+        rc = uv_timer_start(&p->retry, on_standby_look, 0, 0);
     if (rc == 0)
         base_log(BASE_LOG_INFO, "metrics_listening", BASE_S("host", p->host),
                  BASE_I("port", metrics_port_number(p)), NULL);
@@ -114,8 +127,7 @@ static int listen_on(struct metrics_port *p)
 
 static void on_retry(uv_timer_t *retry)
 {
-    if (listen_on(retry->data) == 0)
-        (void)uv_timer_stop(retry);
+    (void)listen_on(retry->data);
 }
 
 static int listen_or_wait(struct metrics_port *p, bool wait)

@@ -32,7 +32,7 @@ test('F113 holdfastctl run', async (t) => {
     async function handOver() {
         const old = serving;
         reloadWith(`settle_wait_ms = ${1000 + changes++}`);
-        serving = Number((await keeper.waitLine(/"took_over","pid":(\d+)/))[1]);
+        serving = Number((await keeper.waitLine(/"pid":(\d+),"event":"took_over"/))[1]);
         await keeper.waitLine(/^ready address/);
         return old;
     }
@@ -85,7 +85,7 @@ test('F113 holdfastctl run', async (t) => {
         const { 'holdfast-ledger': node, 'holdfast-edge': old } = childrenOf(keeper.pid);
         process.kill(node, 'SIGSTOP');
         reloadWith('settle_wait_ms = 999');
-        const [, successor] = await keeper.waitLine(/"taking_over","pid":(\d+)/);
+        const [, successor] = await keeper.waitLine(/"pid":(\d+),"event":"taking_over"/);
         process.kill(old, 'SIGSTOP');
         process.kill(node, 'SIGCONT');
         await keeper.waitLine(/took_over/);

@@ -12,7 +12,7 @@ import { GatedProvider, Reload, ended, install } from './lib/hand-over.mjs';
 import { freePorts, program } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { hangUp, replace } from './lib/reload.mjs';
-import { isAlive } from './lib/set-up.mjs';
+import { childrenOf, isAlive } from './lib/set-up.mjs';
 import { Tenant, chat, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -72,6 +72,7 @@ async function handOver(env) {
     const [old, reload] = [serving, beginReload(env)];
     assert.equal(await reload.status, 0, reload.output.story());
     serving = (await reload.logged('took_over')).pid;
+    assert.deepEqual(reload.output.lines.filter((line) => /"pid":.*"pid":/.test(line)), []);
     return old;
 }
 
@@ -225,6 +226,37 @@ test('F113 a failed hand-over changes nothing, and names its cause', async () =>
     await assertChargesEqualBill();
 });
 
+test('F113 a hand-over fails if two listeners have the same port, as a start does', async () => {
+    const withPort = (section, port, text) => text.replace(new RegExp(`(\\[${section}\\][^[]*?listen = \\S+:)\\d+`), `$1${port}`);
+    const moved = withPort('edge', otherPort, original);
+    await underLoad(async () => {
+        configure('workers = 1', withPort('web', new URL(url).port, original));
+        await assertReloadFails(1, /cannot listen.*in use/);
+        configure('workers = 2', withPort('web', otherPort, moved));
+        await assertReloadFails(1, /cannot listen.*in use/);
+        replace(conf, moved.replace('[edge]\n', `[edge]\nmetrics = 127.0.0.1:${otherPort}\n`));
+        await assertReloadFails(1, /cannot listen.*in use/);
+    });
+    configure('workers = 2', moved);
+    await handOver();
+    assert.equal((await post(url.replace(/\d+$/, otherPort), key.api_key, chat('flat'), { agent: false })).status, 200);
+});
+
+test('F113 the new process answers no scrape before it serves', async () => {
+    const limitOf = (text) => /^holdfast_edge_memory_limit_bytes.*$/m.exec(text)[0];
+    const before = limitOf(await scrape());
+    configure('workers = 3');
+    signalNode('SIGSTOP');
+    const reload = beginReload();
+    await reload.logged('metrics_listening');
+    for (let i = 0; i < 30; i++) {
+        assert.equal(limitOf(await scrape()), before);
+    }
+    signalNode('SIGCONT');
+    assert.equal(await reload.status, 0);
+    assert.notEqual(limitOf(await scrape()), before);
+});
+
 test('F113 an edge that shares the port and state_dir is not replaced', async (t) => {
     configure('workers = 1\nshare_port = true');
     const neighbour = new Program(command, ['--config', conf], { env: cluster.env });
@@ -269,6 +301,43 @@ print(s.recv(99))`], { env: { LD_PRELOAD: '' } });
     assert.equal(stdout, "b''\n");
     upgrade();
     await handOver();
+});
+
+test('F113 a process outside the container of an edge cannot ask for a hand-over', async (t) => {
+    const container = ['--pid', '--fork', '--kill-child'];
+    if ((await run('unshare', [...container, 'true'], { check: false })).status !== 0) {
+        t.skip('this needs a PID namespace');
+        return;
+    }
+    configure('workers = 1\nshare_port = true');
+    const edge = new Program('unshare', [...container, command, '--config', conf], { env: cluster.env });
+    t.after(() => edge.kill());
+    await edge.waitLine(/^ready/);
+    const [, name] = /@(holdfast-edge\/\d+\/1)$/m.exec(readFileSync('/proc/net/unix', 'utf8'));
+    const { stdout } = await run('python3', ['-c', `import socket
+s = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+s.settimeout(10)
+s.connect('\\0${name}')
+print(s.recv(99))`]);
+    assert.equal(stdout, "b''\n");
+    const pid = childrenOf(edge.pid)['holdfast-edge'];
+    process.kill(pid, 'SIGKILL');
+    await ended(pid);
+});
+
+test('F113 a reload says so if another program has the name of the socket', async (t) => {
+    const { pid } = cluster.nodes.get(1);
+    const other = new Program('python3', ['-uc', `import os, signal, socket
+s = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+s.bind('\\0holdfast-edge/%d/${pid}' % os.stat('/proc/self/ns/pid').st_ino)
+s.listen()
+print('listening')
+signal.pause()`]);
+    t.after(() => other.kill());
+    await other.waitLine(/listening/);
+    reloads.push(new Reload({ command, conf, pid, env: cluster.env }));
+    assert.equal(await reloads[0].status, 0);
+    assert.match((await reloads[0].logged('no_hand_over')).cause, /another program has taken/);
 });
 
 test('F113 an old process obeys revocations and pauses, and closes its connections', async (t) => {
