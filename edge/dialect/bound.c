@@ -3,6 +3,7 @@
  */
 #include "edge/dialect/cache_mark.h"
 #include "edge/dialect/body.h"
+#include "edge/dialect/embeddings.h"
 #include "edge/dialect/hosts.h"
 #include "edge/dialect/rounds.h"
 
@@ -198,6 +199,8 @@ static bool applies(const struct edge_call *call, const struct proto_point *p, i
         return call->parts.audio_in;
     case PROTO_UNIT_audio_output:
         return call->parts.audio_out;
+    case PROTO_UNIT_image_input:
+        return !edge_call_embeds_text(call);
     case PROTO_UNIT_cache_write_1h:
         return call->hour_cache;
     default:

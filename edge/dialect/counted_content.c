@@ -2,6 +2,7 @@
 #include "edge/dialect/counted_content.h"
 
 #include "edge/dialect/data.h"
+#include "edge/dialect/gemini.h"
 #include "proto/text/each.h"
 
 #include <stdlib.h>
@@ -212,5 +213,53 @@ bool edge_counted_contents_write(struct proto_str chat, struct base_buf *out,
                     put_chat(&w, yyjson_doc_get_root(doc)) && edge_buf_put(out, "]}]");
     yyjson_doc_free(doc);
     *counted_bytes = w.counted_bytes;
+    return ok && w.parts > 0;
+}
+
+/* ---- embeddings ---- */
+
+static bool put_gemini_embedding(struct writer *w, yyjson_val *request)
+{
+    yyjson_val *parts = yyjson_obj_get(yyjson_obj_get(request, "content"), "parts");
+    if (yyjson_is_obj(parts) && !(begin_part(w, "") && put_json(w->out, parts, 0)))
+        return false;
+    JSON_EACH_ITEM (part, parts) {
+        if (!begin_part(w, "") || !put_json(w->out, part, 0))
+            return false;
+    }
+    yyjson_val *config = edge_gemini_get(request, "embedContentConfig");
+    return put_text(w, edge_json_text(request, "title")) &&
+           put_text(w, edge_json_text(config, "title"));
+}
+
+static bool put_openai_embeddings(struct writer *w, yyjson_val *input)
+{
+    JSON_EACH_ITEM (text, input) {
+        if (!yyjson_is_str(text) || !put_text(w, edge_json_str(text)))
+            return false;
+    }
+    return put_text(w, edge_json_str(input));
+}
+
+static bool put_embeddings(struct writer *w, yyjson_val *root)
+{
+    yyjson_val *requests = yyjson_obj_get(root, "requests");
+    JSON_EACH_ITEM (request, requests) {
+        if (!put_gemini_embedding(w, request))
+            return false;
+    }
+    /* `requests` may also be one request. */
+    return put_gemini_embedding(w, requests) && put_gemini_embedding(w, root) &&
+           put_openai_embeddings(w, yyjson_obj_get(root, "input"));
+}
+
+bool edge_counted_embeddings_write(struct proto_str body, struct base_buf *out, int64_t *texts)
+{
+    struct writer w = {.for_gemini = true, .out = out};
+    yyjson_doc *doc = edge_json_parse(body.p, body.n);
+    const bool ok = edge_buf_put(out, "\"contents\":[{\"role\":\"user\",\"parts\":[") &&
+                    put_embeddings(&w, yyjson_doc_get_root(doc)) && edge_buf_put(out, "]}]");
+    yyjson_doc_free(doc);
+    *texts = w.parts;
     return ok && w.parts > 0;
 }

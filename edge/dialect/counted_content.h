@@ -20,4 +20,8 @@ bool edge_counted_input_write(struct proto_str body, bool is_chat, struct base_b
 bool edge_counted_contents_write(struct proto_str chat, struct base_buf *out,
                                  int64_t *counted_bytes);
 
+/* The same field for the texts and titles of embeddings, in OpenAI's API or in Gemini's. A model may
+ * mark the start of each text with a token, so *texts gets their number. */
+bool edge_counted_embeddings_write(struct proto_str body, struct base_buf *out, int64_t *texts);
+
 #endif

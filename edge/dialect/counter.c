@@ -2,6 +2,7 @@
 #include "edge/dialect/counter.h"
 
 #include "edge/dialect/counted_content.h"
+#include "edge/dialect/embeddings.h"
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/interactions.h"
 #include "edge/dialect/prefix.h"
@@ -62,6 +63,13 @@ static const struct edge_token_counter gemini_content = {
     .result = "totalTokens",
     .is_partial = true,
 };
+static const struct edge_token_counter gemini_embeddings = {
+    .action = ":countTokens",
+    .open = "{",
+    .close = "}",
+    .result = "totalTokens",
+    .of_embeddings = true,
+};
 static const struct edge_token_counter bedrock = {
     .open = "{\"input\":{\"invokeModel\":{\"body\":\"",
     .close = "\"}}}",
@@ -83,7 +91,15 @@ static bool is_countable(const struct edge_call *call)
     return !parts->outside;
 }
 
-/* Gemini's counter is in its own API, which Google serves beside Chat Completions. */
+/* Gemini's counter is in its own API, which Google serves beside Chat Completions. Vertex's counter
+ * refuses the models for embeddings. */
+static const struct edge_token_counter *counter_of_embeddings(const struct edge_provider *p)
+{
+    if (p->kind->gemini_apart && edge_provider_speaks(p, "/gemini/"))
+        return &gemini_embeddings;
+    return NULL;
+}
+
 static const struct edge_token_counter *counter_of_chat(const struct edge_provider *p)
 {
     if (p->kind->gemini_apart && (p->counters & EDGE_COUNTS_GEMINI) != 0)
@@ -97,7 +113,11 @@ const struct edge_token_counter *edge_counter_of(const struct edge_call *call,
                                                  const struct edge_route *route)
 {
     const struct edge_provider *p = route->provider;
-    if (p->counters == 0 || !is_countable(call))
+    if (p->counters == 0)
+        return NULL;
+    if (edge_call_embeds_text(call) && call->unbounded == NULL)
+        return counter_of_embeddings(p);
+    if (!is_countable(call))
         return NULL;
     const struct edge_dialect *upstream = edge_call_upstream(call, route);
     if (upstream->action != NULL && (p->counters & EDGE_COUNTS_GEMINI) != 0)
@@ -289,6 +309,9 @@ bool edge_counter_write(const struct edge_token_counter *counter, const struct e
         return false;
     if (counter->model_prefix != NULL && !put_model(counter, model, out))
         return false;
+    if (counter->of_embeddings)
+        return edge_counted_embeddings_write(body, out, &unseen->tokens) &&
+               edge_buf_put(out, counter->close);
     if (counter->is_partial) {
         int64_t counted_bytes;
         if (!put_content(counter, call, body, out, &counted_bytes))
@@ -314,6 +337,8 @@ int64_t edge_counter_read(const struct edge_token_counter *counter, struct proto
     yyjson_doc_free(doc);
     if (!ok || tokens == 0 || tokens > EDGE_TOKENS_MAX)
         return 0;
+    if (counter->of_embeddings) /* The fixed margin would be many times the bill of a query. */
+        return tokens + tokens * EDGE_COUNT_MARGIN_PERCENT / 100;
     return tokens + (tokens * EDGE_COUNT_MARGIN_PERCENT + 99) / 100 + EDGE_COUNT_MARGIN_TOKENS;
 }
 

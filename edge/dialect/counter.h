@@ -23,6 +23,7 @@ struct edge_token_counter {
     const char *model_prefix; /* It stands before the model's name. NULL: the body has no model. */
     const char *result;       /* The field of the response that has the count. */
     bool is_partial;          /* It gets only that content, and the other bytes keep their bound. */
+    bool of_embeddings;       /* It gets their texts, to which no model adds a prompt. */
     bool refuses_search;      /* It refuses a request with the tool for web search. */
 };
 

@@ -1,8 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0
  * POST /v1/embeddings: it has no output, and is never a stream.
  */
+#include "edge/dialect/embeddings.h"
+
 #include "edge/dialect/openai.h"
 #include "proto/text/each.h"
+
+bool edge_call_embeds_text(const struct edge_call *call)
+{
+    const struct edge_dialect *api = call->dialect;
+    const struct edge_parts *parts = &call->parts;
+    const bool embeds_at_gemini = api->action != NULL && api->bound_field == NULL && !api->free;
+    if (api != &edge_dialect_embeddings && !embeds_at_gemini)
+        return false;
+    return parts->windows == 0 && parts->images == 0 && !parts->audio_in;
+}
 
 static bool read_embeddings(struct edge_call *call, struct edge_error *error)
 {

@@ -6,6 +6,7 @@
 #include "edge/base/novelty.h"
 #include "edge/dialect/json.h"
 #include "proto/base/log.h"
+#include "proto/base/str.h"
 #include "proto/text/each.h"
 
 #include <stdio.h>
@@ -14,7 +15,7 @@ enum { DEPTH_MAX = 8 }; /* a deeper object or list is named as a whole */
 
 /* A field of a report. A list of them ends with a NULL name. */
 struct known {
-    const char *name;
+    const char *name;           /* A leading * stands for any text. */
     const struct known *fields; /* of an object; NULL: it is a number */
 };
 
@@ -111,7 +112,7 @@ static const struct known interaction[] = {
     {"output_tokens_by_modality", written_modalities}, {"grounding_tool_count", groundings},
     /* These repeat other counts, or include Google's own prompt, which is in no total. */
     NUMBER("initial_input_tokens"), NUMBER("raw_prompt_token"),
-    {"model_invocation_token_counts", any}, END};
+    {"*model_invocation_token_counts", any}, END};
 /* clang-format on */
 
 /* ---- names ---- */
@@ -176,11 +177,14 @@ struct step {
 /* NULL: the step's name is not among the fields. */
 static const struct known *find(const struct known *fields, const struct step *s)
 {
-    for (; fields != NULL && fields->name != NULL; fields++)
+    for (; fields != NULL && fields->name != NULL; fields++) {
+        if (fields->name[0] == '*' && base_ends_with(s->name, fields->name + 1))
+            return fields;
         if (fields->name[0] == s->name[0] &&
             (strcmp(fields->name, s->name) == 0 ||
              (s->any_spelling && edge_key_is_snake_case(proto_str_of(s->name), fields->name))))
             return fields;
+    }
     return NULL;
 }
 

@@ -9,6 +9,7 @@
 #include "edge/money/charge.h"
 
 #include "edge/dialect/counter.h"
+#include "edge/dialect/embeddings.h"
 #include "edge/money/broken.h"
 #include "edge/money/error.h"
 #include "edge/money/floor.h"
@@ -18,9 +19,12 @@
 
 #include <sys/param.h>
 
-/* Returns whether the try pays its hold if any part of its cost has to be estimated. */
+/* Returns whether the try pays its hold if any part of its cost has to be estimated. A count of
+ * embeddings bounds their whole cost, as it would for a hold. */
 static bool assumes_worst(const struct edge_try *t, const struct edge_answer *a)
 {
+    if (t->count.tokens > 0 && edge_call_embeds_text(t->call))
+        return false;
     return t->strict_ceiling && !edge_answer_is_refusal(a) && !edge_reported_is_known(t, a);
 }
 

@@ -6,6 +6,7 @@
  */
 #include "edge/money/count.h"
 
+#include "edge/dialect/embeddings.h"
 #include "edge/money/hold.h"
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
@@ -56,5 +57,7 @@ void edge_counts_take(struct edge_counts *counts, int64_t tokens)
 bool edge_count_is_wanted(const struct edge_try *t, const struct edge_answer *a)
 {
     const int64_t countable = t->bound->round_input - edge_bound_beside_count(t->bound, t->call);
-    return countable > EDGE_COUNT_LEAST && edge_hold_may_count(t) && !edge_answer_has_input(t, a);
+    /* A model may never report the usage of embeddings, so even short texts add up. */
+    const bool matters = countable > EDGE_COUNT_LEAST || edge_call_embeds_text(t->call);
+    return matters && edge_hold_may_count(t) && !edge_answer_has_input(t, a);
 }

@@ -16,7 +16,7 @@
 
 enum {
     EDGE_COUNTS_MAX = 4,    /* A call's further targets are not asked for a count. */
-    EDGE_COUNT_LEAST = 1024 /* A call that was sent is counted only above so many input tokens. */
+    EDGE_COUNT_LEAST = 1024 /* Above so many input tokens, a call that was sent is counted. */
 };
 
 struct edge_counts {

@@ -13,11 +13,23 @@
 
 /* ---- the request ---- */
 
+static bool gemini_takes(yyjson_val *input)
+{
+    JSON_EACH_ITEM (item, input)
+        if (!yyjson_is_str(item))
+            return false;
+    return yyjson_arr_size(input) <= EDGE_EMBEDDING_INPUTS_MAX;
+}
+
 bool edge_embedding_needs_gemini(const struct edge_call *call, const struct edge_route *route)
 {
-    const char *name = call->dialect->name;
-    return route->provider->kind->gemini_apart && name != NULL && strcmp(name, "embeddings") == 0 &&
-           edge_json_given(edge_gemini_get(call->root, "taskType"));
+    const struct edge_provider *p = route->provider;
+    if (!p->kind->gemini_apart || call->dialect != &edge_dialect_embeddings)
+        return false;
+    if (edge_json_given(edge_gemini_get(call->root, "taskType")))
+        return true;
+    return p->dialects != 0 && edge_provider_speaks(p, "/gemini/") &&
+           gemini_takes(yyjson_obj_get(call->root, "input"));
 }
 
 bool edge_embedding_wants_base64(const struct edge_call *call)
@@ -37,10 +49,7 @@ static bool check_label(yyjson_val *value, const char *name, struct edge_error *
 
 static bool check_input(yyjson_val *input, struct edge_error *error)
 {
-    bool valid = yyjson_arr_size(input) <= EDGE_EMBEDDING_INPUTS_MAX;
-    JSON_EACH_ITEM (item, input)
-        valid = valid && yyjson_is_str(item);
-    return valid ||
+    return gemini_takes(input) ||
            edge_error_of_request(error, "input", "not_translatable",
                                  "With 'task_type', 'input' must be a string or a list of at most "
                                  "%d strings. Gemini takes no token ids.",
@@ -76,8 +85,9 @@ bool edge_embedding_request(const struct edge_call *call, const struct edge_rout
     edge_write(&w, "{'requests':[");
     const bool is_list = yyjson_is_arr(input);
     for (size_t i = 0; i < (is_list ? yyjson_arr_size(input) : 1); i++) {
-        edge_write(&w, ",{'model':%s,'content':{'parts':[{'text':%v}]},'taskType':%v",
-                   proto_str_of(model), is_list ? yyjson_arr_get(input, i) : input, task);
+        edge_write(&w, ",{'model':%s,'content':{'parts':[{'text':%v}]}", proto_str_of(model),
+                   is_list ? yyjson_arr_get(input, i) : input);
+        edge_write_member(&w, "taskType", task);
         edge_write_member(&w, "title", title);
         if (dimensions > 0)
             edge_write(&w, ",'outputDimensionality':%d", dimensions);
@@ -149,4 +159,34 @@ bool edge_embedding_answer(const char *model, bool base64, int64_t tokens, struc
     if (!w.failed)
         *answer = out;
     return !w.failed;
+}
+
+/* Returns the place behind the brace of the first vector if it lacks its index, and otherwise 0. */
+static size_t place_of_index(struct proto_str text)
+{
+    struct edge_members fields;
+    size_t at = 0;
+    yyjson_doc *doc = edge_json_parse(text.p, text.n);
+    yyjson_val *root = yyjson_doc_get_root(doc);
+    yyjson_val *first = yyjson_arr_get_first(yyjson_obj_get(root, "data"));
+    if (yyjson_obj_size(first) > 0 && yyjson_obj_get(first, "index") == NULL &&
+        edge_members_find(text.p, text.n, edge_json_skip_blanks(text.p, text.n, 0), &fields))
+        at = edge_item_next(text.p, text.n, fields.value[edge_member_of(root, "data")].at).at + 1;
+    yyjson_doc_free(doc);
+    return at;
+}
+
+bool edge_embedding_add_index(struct base_buf *answer)
+{
+    static const char index[] = "\"index\":0,";
+    const size_t n = base_buf_len(answer), added = sizeof index - 1;
+    const size_t at = place_of_index(edge_buf_str(answer));
+    if (at == 0)
+        return true;
+    if (base_buf_add(answer, index, added) < 0)
+        return false;
+    char *place = base_buf_at(answer) + at;
+    memmove(place + added, place, n - at);
+    memcpy(place, index, added);
+    return true;
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Gemini's embeddings depend on their task, such as RETRIEVAL_QUERY. Google refuses `task_type` at
- * its OpenAI path, and dropping it would change the vectors. So such a call is translated to
- * batchEmbedContents of Gemini's own API. This code does no I/O.
+ * Google's OpenAI path for embeddings reports no usage, omits the index 0, and refuses `task_type`,
+ * on which the vectors depend. So embeddings are translated to batchEmbedContents of Gemini's own
+ * API. A relay may lack that API, so there it needs a task or the setting `dialects`. This code does
+ * no I/O.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_EMBEDDING_H
 #define HOLDFAST_EDGE_TRANSLATE_EMBEDDING_H
@@ -24,5 +25,8 @@ bool edge_embedding_request(const struct edge_call *call, const struct edge_rout
                             struct edge_error *error);
 /* Replaces Gemini's response by OpenAI's. Returns false, and leaves it, if it has no vectors. */
 bool edge_embedding_answer(const char *model, bool base64, int64_t tokens, struct base_buf *answer);
+/* Adds the index that the first vector lacks at Google's OpenAI path. Any other response stays as it
+ * is. Returns false if memory runs out. */
+bool edge_embedding_add_index(struct base_buf *answer);
 
 #endif

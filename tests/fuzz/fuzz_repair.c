@@ -214,6 +214,10 @@ static void as_embedding(struct proto_str text)
         if (edge_embedding_answer("m", base64, 1, &b))
             check_json(NULL, base_buf_at(&b), base_buf_len(&b));
     }
+    base_buf_clear(&b);
+    FUZZ_HOLDS(base_buf_add(&b, text.p, text.n) == 0 && edge_embedding_add_index(&b));
+    if (base_buf_len(&b) > text.n)
+        check_json(NULL, base_buf_at(&b), base_buf_len(&b));
     base_buf_close(&b);
 }
 

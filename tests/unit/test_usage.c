@@ -380,6 +380,21 @@ static void F61_an_unknown_count_is_named_once_by_its_path(void **state)
                         "usage.iterations.review.output_tokens ");
 }
 
+static void F114_the_invocations_of_an_interaction_are_no_unknown_counts(void **state)
+{
+    (void)state;
+    static const char report[] =
+        "{\"total_input_tokens\":9,\"new_token_counts\":1,"
+        "\"model_invocation_token_counts\":[{\"prompt_tokens_details\":[{\"tokens\":9}]}],"
+        "\"non_grounding_model_invocation_token_counts\":"
+        "[{\"prompt_tokens_details\":[{\"modality\":\"text\",\"tokens\":9}]}]}";
+    struct edge_uncounted uncounted = {0};
+    yyjson_doc *doc = edge_json_parse(report, strlen(report));
+    edge_uncounted_find(&uncounted, EDGE_REPORT_INTERACTION, yyjson_doc_get_root(doc));
+    yyjson_doc_free(doc);
+    assert_string_equal(uncounted.names, "usage.new_token_counts ");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -396,6 +411,7 @@ int main(void)
         cmocka_unit_test(F28_text_is_counted_for_estimates),
         cmocka_unit_test(F28_usage_of_groq_and_service_tier),
         cmocka_unit_test(F61_an_unknown_count_is_named_once_by_its_path),
+        cmocka_unit_test(F114_the_invocations_of_an_interaction_are_no_unknown_counts),
         DATA_TESTS(F8_usages_of_real_providers),
         DATA_TESTS(F28_usages_of_recorded_streams),
     };
