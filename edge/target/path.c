@@ -7,6 +7,7 @@
 #include "edge/fetch/encode.h"
 #include "edge/target/request.h"
 #include "proto/base/str.h"
+#include "proto/bedrock_models.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -95,14 +96,9 @@ bool edge_path_takes(const struct edge_provider *p, const char *model)
 
 const char *edge_path_refusal(const struct edge_provider *p, const char *model)
 {
-    /* AWS offers none of OpenAI's APIs for these models. */
-    static const char converse[] =
-        "*amazon.titan-* *amazon.nova-[lmp]* *amazon.nova-2-lite* *meta.llama[234]* *ai21.j* "
-        "*cohere.command-* *cohere.embed-* *deepseek.r1-* *mistral.mistral-7b* "
-        "*mistral.mi*-240[27]-* *mistral.[mp]ixtral*";
     if (p->kind->layout != EDGE_LAYOUT_BEDROCK)
         return NULL;
-    if (edge_kind_matches(converse, model))
+    if (fnmatch(PROTO_BEDROCK_ONLY_CONVERSE, model, FNM_EXTMATCH | FNM_CASEFOLD) == 0)
         return "at Bedrock it needs Converse or an API of its own, which the gateway does not "
                "speak";
     if (p->layout == EDGE_LAYOUT_BEDROCK && strchr(model, '.') != NULL &&

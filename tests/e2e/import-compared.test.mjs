@@ -37,7 +37,7 @@ const keys = (...names) => Object.fromEntries(names.map((name) => [name, name]))
 const CASES = [
     ...['openai', 'anthropic', 'cerebras', 'codestral', 'dashscope', 'deepinfra', 'deepseek', 'fireworks_ai', 'groq', 'mistral', 'moonshot',
         'openrouter', 'perplexity', 'together_ai', 'xai'].flatMap((family) => [
-        [{ model: `${family}/some`, api_key: 'os.environ/A_KEY' }],
+        [{ model: `${family}/some`, api_key: 'os.environ/A_KEY' }, family === 'perplexity' ? { told: /has retired its chats/ } : {}],
         [{ model: `${family}/some`, api_key: 'os.environ/A_KEY', api_base: `${HOST}/v1/team` }],
         [{ model: `${family}/some` }, { env: { ...keys(`${family.toUpperCase()}_API_KEY`), [`${family.toUpperCase()}_API_BASE`]: HOST },
             ...family === 'perplexity' && { env: { ...keys('PERPLEXITY_API_KEY'), PERPLEXITY_API_BASE: HOST } } }]]),

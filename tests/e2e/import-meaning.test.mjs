@@ -2,7 +2,9 @@
 // holdfastctl import litellm: an entry means the same as in LiteLLM, or the plan says that it does not.
 // Entries that name a real host are only planned. import-compared.test.mjs compares with LiteLLM itself.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import test from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
@@ -28,11 +30,28 @@ const KINDS = {
         [{ ...AWS, api_base: HOST, aws_bedrock_runtime_endpoint: HOST }, { refuse: /remove one/ }],
         [AWS, { has: /base_url = http:\/\/127.0.0.1:9\/anthropic/ }, { env: { AWS_BEDROCK_RUNTIME_ENDPOINT: HOST } }]],
     other_models_of_a_cloud_are_refused_by_name: [
-        ...['us.amazon.nova-pro-v1:0', 'amazon.titan-embed-text-v2:0', 'agent/claude', 'converse_like/anthropic.claude-x', 'us-east-1/anthropic.claude-x']
+        ...['us.amazon.nova-pro-v1:0', 'amazon.titan-embed-text-v2:0', 'agent/claude', 'converse_like/anthropic.claude-x', 'us-east-1/anthropic.claude-x',
+            'us.meta.llama3-3-70b-instruct-v1:0', 'amazon.rerank-v1:0', 'amazon.nova-2-multimodal-embeddings-v1:0', 'stability.sd3-5-large-v1:0']
             .map((model) => [{ model: `bedrock/${model}` }, { refuse: new RegExp(`^${model}: at Bedrock`) }]),
-        ...['gemini-embedding-001', 'text-embedding-004', 'gemini/123', 'meta/llama-4']
+        ...['gemini-embedding-001', 'text-embedding-004', 'gemini/123', 'meta/llama-4', 'intfloat/multilingual-e5-large-instruct-maas']
             .map((model) => [{ ...VERTEX, model: `vertex_ai/${model}` }, { refuse: new RegExp(`^${model}: at Vertex`) }]),
         [{ ...VERTEX, api_base: HOST }, { refuse: /one model's URL/ }]],
+    open_chat_models_of_a_cloud_are_accepted: [
+        ...['google.gemma-3-27b-it', 'converse/moonshotai.kimi-k2.5'].map((model) =>
+            [{ ...AWS, model: `bedrock/${model}` }, { has: /runtime\.us-east-1\.amazonaws\.com\/openai\/v1\n[^]*upstream_model = (google|moonshotai)\./ }]),
+        [{ ...VERTEX, model: 'vertex_ai/qwen/qwen3-235b-a22b-instruct-2507-maas' },
+            { has: /max_output_field = max_tokens\ndialects = chat\n[^]*upstream_model = qwen\/qwen3-235b-a22b-instruct-2507-maas\n/ }],
+        [VERTEX, { lacks: /max_output_field/ }]],
+    cohere_s_chat_models_go_to_its_copy_of_openai_s_api: [
+        ...['cohere', 'cohere_chat'].map((prefix) => [{ model: `${prefix}/command-r-08-2024` },
+            { has: /= https:\/\/api\.cohere\.ai\/compatibility\/v1\n[^]*max_output_field = max_tokens\ndialects = chat\n/ }]),
+        [{ model: 'cohere_chat/command-a-03-2025', api_base: `${HOST}/v2/chat` }, { has: /:9\/compatibility\/v1\n/ }],
+        [{ model: 'cohere/rerank-v3.5' }, { has: /api\.cohere\.com\/v2\n[^]*dialects = rerank\n/ }],
+        [{ model: 'cohere/embed-v4.0' }, { refuse: /at Cohere/ }]],
+    perplexity_gets_responses_and_its_relay_gets_chats: [
+        ...[{ model: 'perplexity/sonar' }, { model: 'perplexity/perplexity/sonar' }, { model: 'perplexity/sonar', api_base: 'https://api.perplexity.ai' }].map((params) =>
+            [params, { has: /perplexity\.ai\/v1\n[^]*dialects = responses [^]*upstream_model = perplexity\/sonar\n/, note: /has retired its chats/ }]),
+        [{ model: 'perplexity/sonar', ...OWN }, { has: /dialects = chat [^]*upstream_model = sonar\n/ }]],
     an_entry_without_keys_gets_only_a_named_identity: [
         [AWS, { lacks: /identity/, note: /--identity aws-web-identity/ }],
         [AWS, { has: /identity = aws-instance/, lacks: /aws_access/ }, { args: ['--identity', 'google-metadata,aws-instance'] }],
@@ -201,4 +220,55 @@ test('F58_global_budgets_and_fallbacks_of_a_name_with_a_space', async (t) => {
     assert.deepEqual([counts.add, counts.update], [0, 0]);
     assert.deepEqual((await budgets()).map((one) => [one.scope, one.limit, one.window]), [['org', '100.00', 'monthly'], ['customer', '5.00', 'absolute']]);
     assert.equal((await budgets())[0].spent_nanos, before.spent_nanos + 1e9, 'a newer dump adds what was spent since, once');
+});
+
+async function startBedrock(t) {
+    const paths = [];
+    const server = createServer((request, response) => {
+        paths.push(request.url);
+        response.writeHead(200, { 'content-type': 'application/json' }).end('{"choices":[],"usage":{"prompt_tokens":3,"completion_tokens":5}}');
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close().closeAllConnections());
+    return { url: `http://127.0.0.1:${server.address().port}`, paths };
+}
+
+test("F114 import litellm charges an open model at Bedrock its region's price, if there is one", async (t) => {
+    const cluster = Cluster.make(t, { nodes: 1, edges: 1 });
+    await cluster.init();
+    await cluster.startNode(1);
+    await cluster.leader();
+    const model = 'moonshotai.kimi-k2.5', yaml = join(cluster.dir, 'config.yaml');
+    await importPrices(cluster, {
+        [model]: priced({ input_cost_per_request: '0.0021' }), [`bedrock/eu-north-1/${model}`]: priced({ input_cost_per_request: '0.00252' }) });
+    const tenant = await Tenant.create(cluster, 'acme', { deposit: '10' });
+    const regions = ['eu-north-1', 'us-east-1'];
+    const relay = await startBedrock(t);
+    writeFileSync(yaml, JSON.stringify({ model_list: regions.map((region) =>
+        ({ model_name: region, litellm_params: { model: `bedrock/${model}`, aws_region_name: region, api_base: relay.url, api_key: 'none' } })) }));
+    await tenant.ctl('import', 'litellm', '--edge', join(cluster.dir, 'edge-1.conf'), '--apply', yaml);
+    await cluster.startEdge(1);
+    await edgesReady(cluster);
+    const { api_key: key } = await tenant.key('new');
+    const costs = [];
+    for (const region of regions) {
+        costs.push((await post(cluster.edgeUrl(1), key, chat(region))).headers['x-holdfast-request-cost']);
+    }
+    assert.deepEqual(costs, ['0.00252', '0.0021']);
+    assert.deepEqual(relay.paths, Array(2).fill('/openai/v1/chat/completions'));
+});
+
+test('F114 import litellm does not drop budget_limits silently', async (t) => {
+    const dir = temporary(t), file = join(dir, 'dump.json');
+    const windows = [{ budget_duration: '24h', max_budget: 10, reset_at: '2027-01-16T00:00:00+00:00' }];
+    const key = (name, digit, limits) => ({ token: digit.repeat(64), key_alias: name, spend: 0, max_budget: null, models: [], expires: null, blocked: null, budget_limits: limits });
+    writeFileSync(file, JSON.stringify([key('listed', 'a', windows), key('as-text', 'b', JSON.stringify(windows)), key('empty', 'c', []), key('null', 'd', null),
+        { team_id: 't-1', team_alias: 'crew', members_with_roles: [], spend: 0, max_budget: null, models: [], blocked: false, budget_limits: windows }]));
+    const named = async (verdict, ...args) => {
+        const { json, stderr } = await run('env', ['-i', `HOLDFAST_CTL_CONF=${dir}/none`, program('holdfastctl'), 'import', 'litellm', '--json', file, ...args], { check: false });
+        assert.ok(json?.rows, stderr);
+        return json.rows.filter((row) => row.verdict === verdict && /budget_limits/.test(row.detail)).map((row) => row.name).sort();
+    };
+    assert.deepEqual(await named('refuse'), ['as-text', 'crew', 'listed']);
+    assert.deepEqual(await named('looser', '--without', 'budget_limits'), ['as-text', 'crew', 'listed']);
 });

@@ -36,6 +36,7 @@ struct config_deployment {
     const char *family; /* The family is the provider's prefix: "azure" in "azure/gpt-4o". */
     const char *model;  /* The model is the part after that prefix: "gpt-4o". */
     const char *named;  /* This is that part unchanged. `model` is what the provider gets. */
+    const char *region; /* The region of Bedrock's OpenAI API, or NULL. */
     const char *parameters, *drop_parameters; /* A target's keys of these names, or NULL. */
     const struct section *provider; /* The keys of its [provider], which has no name yet. */
     struct sections draft;          /* It owns `provider`. */

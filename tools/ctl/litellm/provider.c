@@ -4,6 +4,7 @@
  */
 #include "tools/ctl/litellm/config.h"
 
+#include "proto/bedrock_models.h"
 #include "proto/hash.h"
 #include "proto/provider/preset.h"
 
@@ -254,6 +255,40 @@ static void read_versioned(struct draft *p)
     put_key(p);
 }
 
+static bool reranks(const struct draft *p)
+{
+    return strstr(p->d->model, "rerank") != NULL;
+}
+
+/* LiteLLM sends chats to Cohere's own API, and the edge to its copy of OpenAI's. */
+static void read_cohere(struct draft *p)
+{
+    if (reranks(p)) {
+        read_versioned(p);
+        return;
+    }
+    const char *host = take_base(p, "https://api.cohere.ai", "?(/compatibility)/v[12]?(/chat*)");
+    put_base(p, host, "/compatibility/v1");
+    put_key(p);
+    put(p, "max_output_field", "max_tokens");
+}
+
+static bool is_at_perplexity(const struct draft *p)
+{
+    return config_is(p->d, "base_url", "https://api.perplexity.ai/v1");
+}
+
+/* Perplexity has retired its chats, but a relay may still serve them. In its Responses API, each
+ * model has its maker's prefix. */
+static void read_perplexity(struct draft *p)
+{
+    const char *base = take_base(p, base_of(p), "/chat/completions");
+    put_base(p, base, strcmp(base, "https://api.perplexity.ai") == 0 ? "/v1" : "");
+    put_key(p);
+    if (is_at_perplexity(p) && strcmp(p->d->model, "sonar") == 0)
+        p->d->model = "perplexity/sonar";
+}
+
 /* LiteLLM adds /models/MODEL:generateContent. Only a mirror of Google's API has /openai for chats. */
 static void read_gemini(struct draft *p)
 {
@@ -369,7 +404,7 @@ static void put_aws_keys(struct draft *p)
 static void read_bedrock(struct draft *p)
 {
     char in_arn[32];
-    const bool openai = strstr(p->d->model, "openai.") != NULL;
+    const bool openai = !is_claude(p) && strcmp(p->d->model, "*") != 0;
     const char *id = take_text(p, "model_id", NULL);
     p->d->model = id ? id : p->d->model;
     const bool arn = sscanf(p->d->model, "arn:%*[^:]:bedrock:%31[^:]", in_arn) == 1;
@@ -383,6 +418,8 @@ static void read_bedrock(struct draft *p)
         tree_put(p->k->doc, p->params, "base_url", yyjson_mut_str(p->k->doc, endpoint));
     put_base(p, take_base(p, PRINT(p, "https://bedrock-runtime.%s.amazonaws.com", region), ""),
              openai ? "/openai/v1" : "/anthropic/v1");
+    if (openai)
+        p->d->region = region;
     if (has(p, "api_key", "AWS_BEARER_TOKEN_BEDROCK")) {
         put_secret(p, "api_key", "api_key", "AWS_BEARER_TOKEN_BEDROCK");
         return;
@@ -404,6 +441,12 @@ static void put_google_credentials(struct draft *p)
                 "or Compute Engine, add --identity google-metadata instead");
 }
 
+/* Vertex serves the open models of other makers only in the chat API. */
+static bool is_open_at_vertex(const struct draft *p)
+{
+    return strcmp(p->d->family, "vertex_ai") == 0 && tree_matches(p->d->model, "*-maas");
+}
+
 static void read_vertex(struct draft *p)
 {
     const char *project = take_word(p, "vertex_project", "VERTEXAI_PROJECT", NULL);
@@ -416,6 +459,8 @@ static void read_vertex(struct draft *p)
     if (p->d->other_host)
         fail(p, "at Vertex, api_base is one model's URL: write a [provider] of your own");
     put_google_credentials(p);
+    if (is_open_at_vertex(p))
+        put(p, "max_output_field", "max_tokens");
 }
 
 static const struct family families[] = {
@@ -435,7 +480,7 @@ static const struct family families[] = {
     {"cerebras", NULL, NULL, "CEREBRAS", read_plain, false},
     {"codestral", "mistral", NULL, "CODESTRAL", read_plain, false},
     {"dashscope", "dashscope", NULL, "DASHSCOPE", read_plain, false},
-    {"cohere", NULL, "https://api.cohere.com", "COHERE", read_versioned, false},
+    {"cohere cohere_chat", NULL, "https://api.cohere.com", "COHERE", read_cohere, false},
     {"deepinfra", NULL, NULL, "DEEPINFRA", read_plain, false},
     {"deepseek", "deepseek", "https://api.deepseek.com/beta", "DEEPSEEK", read_plain, false},
     {"fireworks_ai", NULL, NULL, "FIREWORKS_AI", read_plain, false},
@@ -443,7 +488,7 @@ static const struct family families[] = {
     {"mistral", "mistral", "https://api.mistral.ai", "MISTRAL", read_versioned, false},
     {"moonshot", NULL, NULL, "MOONSHOT", read_plain, false},
     {"openrouter", "openrouter", NULL, "OPENROUTER", read_plain, false},
-    {"perplexity", NULL, NULL, "PERPLEXITYAI", read_plain, false},
+    {"perplexity", NULL, NULL, "PERPLEXITYAI", read_perplexity, false},
     {"together_ai", NULL, NULL, "TOGETHERAI", read_plain, false},
     {"xai", "xai", NULL, "XAI", read_plain, false},
 };
@@ -508,13 +553,24 @@ static void find_family(struct draft *p, const char *model)
 static const struct {
     const char *pattern, *refusal, *note;
 } differences[] = {
-    {"bedrock/!([*]|?(@(converse|invoke)/)*([!/])@(claude|anthropic.|openai.)*([!/])|arn:*claude*) "
+    {"bedrock/!([*]|?(@(converse|invoke)/)*([!/])@(claude|.)*([!/])|arn:*claude*) "
      "+([! ]) *([! ])",
+     .refusal = "at Bedrock, Holdfast reaches models only by their ids"},
+    {"bedrock/@(" PROTO_BEDROCK_ONLY_CONVERSE ") +([! ]) *([! ])",
      .refusal =
-         "at Bedrock, Holdfast reaches only the models of Anthropic and OpenAI, by their ids"},
-    {"vertex_ai/!([*]|@(gemini!(*embed*|*/*)|*([!/])claude*([!/]))) +([! ]) *([! ])",
-     .refusal = "at Vertex, Holdfast reaches only Gemini and Claude, and no embeddings"},
-    {"cohere/!(*rerank*)", .refusal = "at Cohere, Holdfast reaches only the models for rerank"},
+         "at Bedrock, it needs Converse or an API of its own, which Holdfast does not speak"},
+    {"bedrock/*@(embed|rerank|stability.|twelvelabs.|luma.|nova-?(2-)@(canvas|reel|sonic))* "
+     "+([! ]) *([! ])",
+     .refusal = "at Bedrock, Holdfast reaches only models that chat"},
+    {"vertex_ai/!([*]|gemini!(*embed*|*/*)|*([!/])claude*([!/])|+([!/])/!(*-e5-*|*/*)-maas) "
+     "+([! ]) *([! ])",
+     .refusal = "at Vertex, Holdfast reaches only Gemini, Claude and PUBLISHER/NAME-maas, and no "
+                "embeddings"},
+    {"cohere/@([*]|*embed*) +([! ]) *([! ])",
+     .refusal = "at Cohere, Holdfast reaches only the models for chats and rerank, by their names"},
+    {"perplexity/* https://api.perplexity.ai*",
+     .note = "Perplexity has retired its chats, and each Sonar model but sonar. The edge turns "
+             "chats into responses, which search only with the tool web_search"},
     {"@(azure_ai/agents/*|azure/@(command|mistral|codestral)-*|azure/*gateway.ai.cloudflare.com*)",
      .refusal = "LiteLLM calls it at a path that the edge does not send"},
     {"*//api.@(perplexity|deepinfra|mistral|groq|cerebras|deepseek|moonshot).* ",
@@ -555,6 +611,10 @@ static void put_dialects(struct draft *p)
     if (config_is(p->d, "base_url", "*/anthropic/v1") || strcmp(family, "anthropic") == 0 ||
         (strcmp(family, "vertex_ai") == 0 && is_claude(p)))
         dialects = "messages";
+    else if (is_open_at_vertex(p) || (strcmp(family, "cohere") == 0 && !reranks(p)))
+        dialects = "chat";
+    else if (is_at_perplexity(p))
+        dialects = provider_presets[PRESET_perplexity].new_dialects;
     else if (strcmp(family, "vertex_ai") == 0)
         dialects = "chat gemini";
     else if (strcmp(family, "gemini") == 0)

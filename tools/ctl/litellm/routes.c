@@ -4,6 +4,7 @@
  */
 #include "tools/ctl/litellm/config.h"
 
+#include "proto/bedrock_models.h"
 #include "proto/regional_models.h"
 
 #include <stdlib.h>
@@ -94,6 +95,16 @@ static const char *makers_row(struct config *k, const struct config_deployment *
     return name ? config_row_at(k, "anthropic", tree_print(k->doc, "%.*s", (int)n, name)) : NULL;
 }
 
+/* Bedrock's open models have their own price in many regions. */
+static const char *regional_row(struct config *k, const struct config_deployment *d,
+                                const char *model)
+{
+    if (!d->region)
+        return NULL;
+    const char *name = tree_print(k->doc, "bedrock/%s/%s", d->region, model);
+    return prices_find(k->catalogue, proto_str_of(name)) ? name : NULL;
+}
+
 /* Whether the model costs 10 % more at this provider than at the global endpoint. */
 static bool is_regional(const struct config_deployment *d, const char *model)
 {
@@ -136,6 +147,8 @@ static void find_price(struct config *k, struct config_target *t)
     const char *wanted = d->own_price;
     if (!wanted && d->base_model)
         wanted = config_row_at(k, d->family, d->base_model);
+    if (!wanted)
+        wanted = regional_row(k, d, t->model);
     wanted = wanted ? wanted : config_row_at(k, d->family, t->model);
     wanted = wanted ? wanted : config_row_at(k, d->family, d->named);
     wanted = wanted ? wanted : makers_row(k, d);
@@ -206,19 +219,22 @@ static bool has_own_entry(const struct config *k, const char *group)
     return false;
 }
 
-/* At Bedrock and Vertex, one provider serves one maker's models. */
+/* At Bedrock and Vertex, one provider serves the models of one API. */
 static bool provider_has(const struct config_deployment *d, const char *model)
 {
     const bool claude = strstr(model, "claude") != NULL;
+    if (config_is(d, "base_url", "https://api.perplexity.ai/v1"))
+        return strchr(model, '/') != NULL; /* The other rows are those of its retired chats. */
     if (strchr(model, '/') &&
         !tree_among(d->family, "openrouter together_ai fireworks_ai deepinfra groq"))
         return false; /* a row for a region or a size, not a model */
     if (same(d->family, "vertex_ai") && !config_is(d, "dialects", "messages"))
         return fnmatch("gemini*", model, 0) == 0 && !strstr(model, "embed");
-    if (same(d->family, "bedrock"))
-        return config_is(d, "base_url", "*/anthropic/v1") ? claude
-                                                          : strstr(model, "openai.") != NULL;
-    return true;
+    if (!same(d->family, "bedrock"))
+        return true;
+    if (config_is(d, "base_url", "*/anthropic/v1"))
+        return claude;
+    return !claude && !tree_matches(model, PROTO_BEDROCK_ONLY_CONVERSE);
 }
 
 /* An edge's prefix passes the client's name on as it is. LiteLLM can also rename: "openai/" and any
