@@ -81,7 +81,7 @@ function invokeModel({ headers, body }, model) {
 }
 
 /** @type {(call: Call) => Refusal} */
-const openAiAtBedrock = ({ body }) => (body.model?.startsWith('openai.') ? undefined : [404, { error: { code: 'model_not_found', message: 'The model does not exist.' } }]);
+const openAiAtBedrock = ({ body }) => (/^(openai|moonshotai)\./.test(body.model) ? undefined : [404, { error: { code: 'model_not_found', message: 'The model does not exist.' } }]);
 
 /** @satisfies {Record<string, (call: Call) => Refusal>} */
 export const CLOUDS = {
@@ -118,7 +118,7 @@ export const CLOUDS = {
         if (claude) {
             return byHeader(call, BETAS, ['anthropic_version', 'stream', claude === 'count-tokens' ? 'model' : '']);
         }
-        const served = path === '/endpoints/openapi/chat/completions' ? body.model.startsWith('google/gemini-') : path.startsWith('/publishers/google/models/gemini-');
+        const served = path === '/endpoints/openapi/chat/completions' ? /^google\/gemini-|^[\w-]+\/.*-maas$/.test(body.model) : path.startsWith('/publishers/google/models/gemini-');
         return served ? undefined : [404, { error: { code: 404, status: 'NOT_FOUND', message: 'Publisher Model was not found.' } }];
     },
 
