@@ -8,6 +8,7 @@
 #include "edge/money/learn.h"
 #include "edge/money/tokens.h"
 #include "proto/base/check.h"
+#include "proto/provider/own_server.h"
 
 #include <sys/param.h>
 
@@ -401,12 +402,20 @@ static enum edge_money_state on_grown(struct step *s)
     return go_on(s);
 }
 
+/* It is not known whether ollama.com bills a call after its connection has closed. */
+static bool stops_at_close(const struct edge_try *t)
+{
+    const struct edge_provider *p = t->route->provider;
+    const char *model = edge_route_model(t->route, t->call->model);
+    return p->kind->stops_at_close && !provider_is_ollama_cloud(p->server.base_url, model);
+}
+
 /* Once the answer arrives, the work is done, and its report is better than an estimate. */
 static bool can_cancel(const struct step *s)
 {
     const struct edge_try *t = s->t;
-    return s->facts->works && !t->call->stream && t->call->bounds_output &&
-           t->route->provider->kind->stops_at_close && !edge_try_goes_on(t);
+    return s->facts->works && !t->call->stream && t->call->bounds_output && stops_at_close(t) &&
+           !edge_try_goes_on(t);
 }
 
 static enum edge_money_state on_left(struct step *s)

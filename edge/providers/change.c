@@ -123,6 +123,21 @@ static bool parse(struct provider_job *j)
     return true;
 }
 
+/* The first parse has given the warnings, so they are not repeated. */
+static bool parse_again(struct provider_job *j)
+{
+    yyjson_mut_val *warnings = j->warnings;
+    base_typed_free(j->new_text);
+    edge_merged_free(j->after);
+    j->after = NULL;
+    j->check.provider = NULL;
+    j->warnings = yyjson_mut_arr(j->call->doc);
+    if (!parse(j))
+        return false;
+    j->warnings = warnings;
+    return true;
+}
+
 /* ---- storing ---- */
 
 /* Returns whether `all` has each section and setting of `part`, in any order. */
@@ -228,6 +243,8 @@ static void on_checked(struct provider_job *j)
     }
     if (j->check.result != KEY_OK)
         provider_job_warn(j, "%s", j->check.message);
+    if (j->added != NULL && provider_new_kind_set(j) && !parse_again(j))
+        return;
     check_next(j);
 }
 

@@ -145,6 +145,7 @@ static bool add_section(struct provider_job *j, const char *name,
     const bool is_public_api = preset->base_url != NULL && strcmp(url, preset->base_url) == 0;
     if (is_public_api && !provider_secrets_differ(s, NULL))
         return admin_call_fail_field(j->call, "api_key", " is missing");
+    j->keeps_kind = section_get(s, "kind") != NULL || preset->base_url != NULL;
     if (provider_preset_is_plain(preset))
         warn_if_host_is_hidden(j, name, preset, url);
     else

@@ -16,6 +16,7 @@
 #include "edge/shared/document.h"
 #include "proto/level.h"
 #include "proto/message/providers_audit.h"
+#include "proto/provider/own_server.h"
 
 enum {
     PROVIDER_CHECK_MS = 10000, /* The time for all key checks of a request. */
@@ -47,6 +48,7 @@ struct provider_job {
     struct sections stored, edited, given; /* `given` has the sections that are adopted. */
     const char *checked;                   /* The provider whose key is checked, or NULL. */
     const char *added;                     /* The provider that is new, or NULL. */
+    bool keeps_kind;                       /* Its settings or hosted preset fix the kind. */
     const struct section *unchecked;       /* From this section on, changed keys are checked. */
     char summary[PROTO_REASON_MAX + 1];
     char *new_text;
@@ -66,6 +68,7 @@ struct provider_job {
         uint64_t until_ms; /* All checks of a job end by this time. 0: none has begun. */
         enum provider_key_result { KEY_UNKNOWN, KEY_UNCHECKED, KEY_OK, KEY_REFUSED } result;
         char message[BASE_CONF_ERROR];
+        struct provider_server listed_by; /* The server that has sent the list of models. */
     } check;
 
     /* Only `list` uses these. An edge that is behind may still report a removed provider. */
@@ -170,6 +173,11 @@ void provider_new_defaults_add(struct provider_job *j, struct section *s,
 /* Warns of each such value that j->edited has below its level. The operator may have typed the
  * value, or a version from 0.19.0 to 0.21.0 has written it. */
 void provider_new_defaults_check(struct provider_job *j);
+
+/* ---- new_kind.c ---- */
+/* Call this after the key check of j->added. It returns whether it has set that provider's kind in
+ * j->edited. If an own server is not recognised, it adds limit_warning to the answer. */
+bool provider_new_kind_set(struct provider_job *j);
 
 /* ---- callable.c: a route without a job, for everybody who is signed in ---- */
 void provider_models_serve(struct admin_call *c);

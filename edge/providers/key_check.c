@@ -170,6 +170,8 @@ static void on_answer(void *arg, struct fetch_call *call)
                        .lacks_list = strstr(body, "UnknownOperationException") != NULL};
     const bool is_retired = edge_api_is_retired(call->status, body);
     (void)probe_quote(j->check.provider, has_body ? body : call->why, a.words);
+    if (!j->check.is_call && a.status == 200)
+        j->check.listed_by = provider_server_of_list(body);
     fetch_free(call);
     j->check.fetch = NULL;
     if (is_retired)

@@ -2,6 +2,9 @@
 #include "edge/serve/model_facts.h"
 
 #include "edge/dialect/fallback.h"
+#include "edge/dialect/find.h"
+#include "edge/money/bound.h"
+#include "edge/target/path.h"
 #include "proto/text/printed.h"
 
 #include <stdio.h>
@@ -58,23 +61,55 @@ static void put_facts(struct proto_text *t, const struct edge_price *price)
     }
 }
 
-/* The APIs for conversations that reach one of the model's targets. Nothing, if that is not known. */
-static void put_dialects(struct proto_text *t, const struct edge_route *first, const char *model)
+/* The edge refuses a conversation with a model for images or speech. A model for embeddings has a
+ * price only for its input. */
+static bool writes_text(const struct edge_price *price)
+{
+    const bool has_only_input = edge_unit_price(price, PROTO_UNIT_input) > 0 &&
+                                edge_unit_price(price, PROTO_UNIT_output) <= 0;
+    return !has_only_input && !edge_media_only(price->points, price->n_points);
+}
+
+/* Returns whether a call of the model in this API reaches one of its targets. */
+static bool is_served(const struct edge_dialect *api, const struct edge_route *first,
+                      const char *model)
+{
+    for (const struct edge_route *route = first; route != NULL; route = route->next) {
+        if (edge_path_refusal(route->provider, edge_route_model(route, model)) != NULL)
+            continue;
+        if (edge_dialect_reaches(api, route) || edge_model_falls_back(api, route, model))
+            return true;
+    }
+    return false;
+}
+
+/* The name counts, too. All models of a local server have the same prices, and some models that
+ * write text serve only transcriptions, completions or the Responses API. */
+bool edge_model_can_chat(const char *model, const struct edge_route *route,
+                         const struct edge_price *price)
+{
+    static const char *const other_work[] = {
+        "embed",    "bge-",     "minilm",         "rerank", "moderation",   "dall-e",
+        "image",    "tts",      "whisper",        "-audio", "transcribe",   "realtime",
+        "babbage-", "davinci-", "turbo-instruct", "codex",  "computer-use", NULL};
+    return price != NULL && writes_text(price) && is_served(&edge_dialect_chat, route, model) &&
+           !edge_text_mentions(edge_route_model(route, model), other_work);
+}
+
+/* Writes the APIs for conversations that serve the model, or nothing if they are not known. The
+ * organisation's settings decide whether a model without a price is served. */
+static void put_dialects(struct proto_text *t, const struct edge_route *first, const char *model,
+                         const struct edge_price *price)
 {
     static const struct edge_dialect *const apis[] = {&edge_dialect_chat, &edge_dialect_messages,
                                                       &edge_dialect_responses};
     unsigned n = 0;
-    if (first->provider->dialects == 0)
+    if (first->provider->dialects == 0 || price == NULL)
         return;
     proto_text_put(t, ",\"dialects\":[");
-    for (size_t i = 0; i < sizeof apis / sizeof apis[0]; i++) {
-        const struct edge_route *route = first;
-        while (route != NULL && !edge_dialect_reaches(apis[i], route) &&
-               !edge_model_falls_back(apis[i], route, model))
-            route = route->next;
-        if (route != NULL)
+    for (size_t i = 0; i < sizeof apis / sizeof apis[0]; i++)
+        if (writes_text(price) && is_served(apis[i], first, model))
             put_name(t, n++ > 0 ? "," : "", apis[i]->name);
-    }
     proto_text_put(t, "]");
 }
 
@@ -86,7 +121,7 @@ void edge_model_put(struct proto_text *t, const char *model, const struct edge_r
     put_name(
         t, ",\"type\":\"model\",\"created_at\":\"1970-01-01T00:00:00Z\",\"display_name\":", model);
     put_facts(t, price);
-    put_dialects(t, route, model);
+    put_dialects(t, route, model, price);
     proto_text_put(t, "}");
 }
 

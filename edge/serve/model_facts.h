@@ -11,6 +11,9 @@ enum { EDGE_MODEL_BYTES = 4 * 6 * PROTO_NAME_MAX + 1024 }; /* of one entry */
 
 /* price: NULL: it has none. */
 
+/* Returns whether a chat with the model is likely to work. */
+bool edge_model_can_chat(const char *model, const struct edge_route *route,
+                         const struct edge_price *price);
 /* An entry of /v1/models, as the clients of OpenAI and of Anthropic read it. */
 void edge_model_put(struct proto_text *t, const char *model, const struct edge_route *route,
                     const struct edge_price *price);

@@ -270,7 +270,29 @@ void edge_models_each_offered(struct edge_context *ctx, const struct proto_ident
     base_buf_close(&names.pointers);
 }
 
-/* Other programs may take a model by its place in the list, so their order must not change. */
+/* Chat applications offer the first model of the list. Each of the two groups keeps its order. */
+static void put_chat_models_first(struct names *names, const struct listing *l,
+                                  const struct proto_identity *who)
+{
+    struct names others = {0};
+    const char **name = (const char **)(void *)base_buf_at(&names->pointers);
+    size_t n_chats = 0;
+    for (size_t i = 0; i < base_buf_len(&names->pointers) / sizeof *name; i++) {
+        const struct offer o = offer_of(l, who, name[i]);
+        if (o.route != NULL && edge_model_can_chat(name[i], o.route, o.price))
+            name[n_chats++] = name[i];
+        else
+            add_name(&others, name[i]);
+    }
+    const size_t bytes = base_buf_len(&others.pointers);
+    if (others.failed)
+        names->failed = true;
+    else if (bytes > 0)
+        memcpy((void *)(name + n_chats), base_buf_at(&others.pointers), bytes);
+    base_buf_close(&others.pointers);
+}
+
+/* Other programs may take a model by its place in the list, so they do not get the newest first. */
 static bool is_for_claude_code(const struct listing *l)
 {
     const char *agent = http_request_header(l->req, "user-agent");
@@ -283,6 +305,8 @@ static void add_models(struct edge_writer *list, const struct listing *l,
 {
     struct names names = {0};
     find_names(&names, l, who);
+    if (l->put == edge_model_put)
+        put_chat_models_first(&names, l, who);
     const char **name = (const char **)(void *)base_buf_at(&names.pointers);
     const size_t n = base_buf_len(&names.pointers) / sizeof *name;
     if (names.failed || (is_for_claude_code(l) && !edge_models_put_newest_first(name, n)))

@@ -77,6 +77,7 @@ static const char changed[] = OBJECT(
     ROWS("moved", TEXT("model") "," TEXTS("from") "," TEXTS("to")) ","
     ROWS("settings_changed", TEXT("section") "," TEXT("key") "," MAYBE_TEXT("from") ","
         MAYBE_TEXT("to")) ","
+    TEXT("limit_warning") ","
     TEXTS("usual_unpriced") "," TEXTS("skipped") "," SWITCH("everywhere") ","
     TEXTS("unpriced") "," TEXTS("keys_changed") "," TEXTS("warnings") "," KEY_CHECK);
 

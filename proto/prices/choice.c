@@ -4,6 +4,7 @@
 #include "proto/base/str.h"
 #include "proto/level.h"
 #include "proto/openrouter_row.h"
+#include "proto/provider/own_server.h"
 #include "proto/provider/preset.h"
 #include "proto/routing_suffix.h"
 #include "proto/text/str.h"
@@ -180,6 +181,19 @@ static struct prices_found find_base(const struct prices_lookup *l, const struct
     return at_least_listed(l, t, found);
 }
 
+/* ---- Ollama ---- */
+
+/* Ollama lists its models with a tag, and clients usually leave the default tag out. */
+static struct prices_found find_tagged(const struct prices_lookup *l, const struct prices_target *t,
+                                       const char *sent)
+{
+    char tagged[PROTO_NAME_MAX + 1];
+    if (strcmp(t->kind, "ollama") != 0 ||
+        !join(tagged, proto_str_of(sent), "", PROVIDER_OLLAMA_TAG))
+        return none;
+    return find_at(l, t, tagged);
+}
+
 /* ---- the choice ---- */
 
 /* Finds a row of the model itself, which needs no caps. `sent` is the name that the target gets. */
@@ -191,6 +205,8 @@ static struct prices_found find_own(const struct prices_lookup *l, const struct 
         found = find_at(l, t, sent);
     if (found.row == NULL)
         found = named;
+    if (found.row == NULL)
+        found = find_tagged(l, t, sent);
     if (found.row == NULL)
         return find_by_kind(l, t, sent);
     /* The row of an upstream_model stays, because budgets and lists know that name only by it. */

@@ -18,6 +18,7 @@ const [INPUT, OUTPUT] = [1000, 10_000]; // nano-dollars of a token
 const ASSUMED_PACE = 150; // tokens a second on a new route
 const SERVERS = {
     vllm: 'kind = vllm', llamacpp: 'kind = llamacpp', 'bills-all': 'kind = vllm\nbills_all = true', openrouter: 'kind = openrouter', other: '',
+    ollama: 'kind = ollama',
 };
 
 const billFile = join(temporary({ after }), 'bill');
@@ -29,6 +30,9 @@ for (const [name, lines] of Object.entries(SERVERS)) {
         `[provider ${name}]\nbase_url = ${cluster.providerUrl}\n${lines}\n[route ${name}]\nprovider = ${name}\nupstream_model = m\n`);
 }
 appendFileSync(join(cluster.dir, 'edge-1.conf'), '[route long-at-openrouter]\nprovider = openrouter\nupstream_model = long\n');
+for (const model of ['big:cloud', 'big:120b-cloud']) {
+    appendFileSync(join(cluster.dir, 'edge-1.conf'), `[route ${model}]\nprovider = ollama\nprice_model = m\n`);
+}
 await cluster.startAll();
 await importPrices(cluster, {
     m: priced({ input_cost_per_token: dollars(INPUT), output_cost_per_token: dollars(OUTPUT), search_context_cost_per_query: { low: 0.01 } }),
@@ -81,7 +85,8 @@ test('F83_gemini_cli_gets_an_error_when_money_ends_its_stream', async () => {
     assert.match(await ask('curl'), /"MAX_TOKENS".*(\r?\n){2}$/);
 });
 
-for (const [model, closes] of Object.entries({ vllm: true, llamacpp: true, 'bills-all': false, other: false })) {
+const CLOSES = { vllm: true, llamacpp: true, ollama: true, 'big:cloud': false, 'big:120b-cloud': false, 'bills-all': false, other: false };
+for (const [model, closes] of Object.entries(CLOSES)) {
     test(`F83_a_non_streaming_call_without_a_client_${closes ? 'is_closed' : 'goes_on'}_at_${model}`, async () => {
         const [seconds, bound] = [10, 16_000];
         const running = async () => (await mockStats(cluster)).in_flight;

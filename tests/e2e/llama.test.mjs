@@ -1,16 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-// The main job with a real provider: the official SDKs, an edge, nginx and llama.cpp. Its model never
-// stops by itself, so only a bound ends an answer.
+// The main job with a real provider: the official SDKs, an edge, nginx and llama.cpp, or Ollama. The
+// model never stops by itself, so only a bound ends an answer.
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import Anthropic from '@anthropic-ai/sdk';
+import OpenAI from 'openai';
 import { LlamaSite, MODELS, costOf, skipWithoutLlama } from './lib/llama.mjs';
+import { skipWithoutOllama, startOllama } from './lib/ollama.mjs';
+import { environment } from './lib/programs.mjs';
 import { WORDS } from './lib/reciter.mjs';
-import { SOURCE, dollars, nanos, post } from './lib/tenant.mjs';
+import { FREE_PORTS, Machine } from './lib/set-up.mjs';
+import { SOURCE, chat, dollars, nanos, post } from './lib/tenant.mjs';
+import { until, within } from './lib/wait.mjs';
 
 const CONTEXT = 1024;
 const MAX_OUTPUT = 40;
 const BOUND = 17;
+const NOBODY = 'http://127.0.0.1:9';
 
 const sum = (amounts) => amounts.reduce((a, b) => a + b, 0);
 const recited = (count) => Array.from({ length: count }, (_, n) => ` ${WORDS[n % WORDS.length]}`).join('');
@@ -159,6 +167,12 @@ test('llama_cpp_behind_nginx', { skip: skipWithoutLlama }, async (t) => {
     for (const model of Object.keys(MODELS)) {
         await t.test(`F27_F61_each_charge_is_the_servers_report_${model}`, () => chargesAreExact(site, model));
     }
+    await t.test('setup recognises llama.cpp', async (sub) => {
+        const m = new Machine(sub, NOBODY, {});
+        writeFileSync(join(m.home, 'key'), environment.HOLDFAST_E2E_PROVIDER_KEY);
+        await m.setup(...FREE_PORTS, '--local-url', site.server.url, '--local-key-file', 'key');
+        assert.match(readFileSync(m.file('edge.conf'), 'utf8'), /^kind = llamacpp$/m);
+    });
     await t.test('F3_calls_end_at_the_ceiling', (sub) => theCeilingHolds(sub, site));
     await t.test('F64_no_other_member_lifts_the_bound', () => nothingLiftsTheBound(site));
     await t.test('F27_a_prompt_or_a_bound_above_the_context', () => theContextIsTheServersLimit(site));
@@ -176,3 +190,90 @@ test('F27_a_rerank_is_charged_the_tokens_that_llama_cpp_reports', { skip: skipWi
 for (const model of Object.keys(MODELS)) {
     test(`F28_the_server_stops_when_a_client_leaves_${model}`, { skip: skipWithoutLlama }, (t) => aClientLeaves(t, model));
 }
+
+// ---- Ollama ----
+
+const OLLAMA_PRICE = { input: 200, output: 600 }; // nano-dollars a token
+const LOCAL_PRICE = ['--local-price', '0.20,0.60'];
+// `adds`: the server is added after setup. `prices`: setup prices its models.
+const WAYS_IN = {
+    'setup --local-url': { flags: (url) => ['--local-url', url, ...LOCAL_PRICE], prices: true },
+    'setup --provider ollama': { flags: (url) => ['--provider', 'ollama', '--base-url', url, ...LOCAL_PRICE], prices: true },
+    'setup --provider other': { flags: (url) => ['--provider', 'other', '--base-url', url] },
+    'provider add': { flags: () => ['--provider', 'none'], adds: true },
+};
+
+async function install(t, url, { flags, adds, prices }) {
+    const m = new Machine(t, NOBODY, {});
+    await m.setup(...FREE_PORTS, ...flags(url));
+    await m.run();
+    if (!prices) {
+        await m.ctl('price', 'set', 'reciter:latest', '--input', '0.20', '--output', '0.60');
+    }
+    if (adds) {
+        await m.ctl('provider', 'add', 'gpu', '--base-url', url);
+    }
+    const options = { apiKey: m.key, maxRetries: 0, timeout: 60_000 };
+    const clients = { openai: new OpenAI({ baseURL: m.stands.base_url, ...options }), anthropic: new Anthropic({ baseURL: m.stands.url, ...options }) };
+    return { m, clients };
+}
+
+async function eachApiObeysTheLimit(clients) {
+    for (const model of ['reciter', 'reciter:latest']) {
+        for (const way of ways) {
+            assert.equal(await ask(clients, { ...way, model, prompt: 'hi', bound: BOUND }), recited(BOUND));
+        }
+    }
+}
+
+async function aStrictBudgetHolds(m) {
+    const limit = '0.0002';
+    await m.ctl('org', 'set', '--ceiling', 'strict', '--provisional-prices', 'no');
+    m.key = (await m.ctl('key', 'create', '--label', 'limited', '--budget', limit)).api_key;
+    const call = () => m.call('reciter', { max_tokens: undefined, max_completion_tokens: BOUND });
+    let bill = 0;
+    let answer = await call();
+    while (answer.status === 200) {
+        const { usage } = await answer.json();
+        const cost = usage.prompt_tokens * OLLAMA_PRICE.input + usage.completion_tokens * OLLAMA_PRICE.output;
+        assert.deepEqual([usage.completion_tokens, nanos(answer.headers.get('x-holdfast-request-cost'))], [BOUND, cost]);
+        bill += cost;
+        assert.ok(bill <= nanos(limit));
+        answer = await call();
+    }
+    assert.ok(answer.status === 402 && bill > 0, await answer.text());
+}
+
+// The server would need minutes to reach the limit, and runs no other call until then.
+async function aCancelledCallFreesTheServer(clients, url) {
+    const leave = new AbortController();
+    const long = clients.openai.chat.completions.create(chat('reciter', { max_tokens: 1_000_000 }), { signal: leave.signal });
+    const isBusy = () => fetch(`${url}/chat/completions`, {
+        method: 'POST', body: JSON.stringify(chat('reciter', { max_tokens: 1 })), signal: AbortSignal.timeout(500),
+    }).then(() => false, () => true);
+    await until('Ollama to be busy', isBusy);
+    leave.abort();
+    await assert.rejects(long, OpenAI.APIUserAbortError);
+    assert.equal(await within('the next call', ask(clients, { api: APIS.chat, model: 'reciter', prompt: 'hi', bound: BOUND })), recited(BOUND));
+}
+
+test('Ollama on a random port', { skip: skipWithoutOllama }, async (t) => {
+    const ollama = await startOllama(t, ['reciter', 'nomic-embed-text', 'team/reciter:1b']);
+    for (const [n, [name, wayIn]] of Object.entries(WAYS_IN).entries()) {
+        await t.test(name, async (sub) => {
+            const { m, clients } = await install(sub, ollama.url, wayIn);
+            await sub.test('each API obeys the output limit, with and without :latest', () => eachApiObeysTheLimit(clients));
+            await sub.test('the first listed model is not the one for embeddings', async () => {
+                assert.match((await clients.openai.models.list()).data[0].id, /^reciter/);
+            });
+            await sub.test('a cancelled call frees the server', () => aCancelledCallFreesTheServer(clients, ollama.url));
+            if (wayIn.prices) {
+                await sub.test('a model that is pulled later is served', async () => {
+                    await ollama.create(`shy${n}`);
+                    assert.equal(await ask(clients, { api: APIS.chat, model: `shy${n}`, prompt: 'hi', bound: BOUND }), recited(BOUND));
+                });
+            }
+            await sub.test('calls pay the reported usage, and end at a strict budget', () => aStrictBudgetHolds(m));
+        });
+    }
+});

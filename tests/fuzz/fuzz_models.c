@@ -3,8 +3,22 @@
  * provider's key. If an answer is refused, the old names stay.
  */
 #include "edge/mirror/listed.h"
+#include "proto/provider/own_server.h"
 #include "proto/wire.h"
 #include "tests/fuzz/fuzz.h"
+
+#include <stdlib.h>
+
+static void recognise(const uint8_t *data, size_t size)
+{
+    char *list = calloc(size + 1, 1);
+    FUZZ_HOLDS(list != NULL);
+    if (size > 0)
+        memcpy(list, data, size);
+    const struct provider_server server = provider_server_of_list(list);
+    FUZZ_HOLDS(server.kind == NULL || edge_kind_named(server.kind) != NULL);
+    free(list);
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
@@ -20,5 +34,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         base_buf_take(&names, name.n + 1);
     }
     base_buf_close(&names);
+    recognise(data, size);
     return 0;
 }

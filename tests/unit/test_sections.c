@@ -3,6 +3,7 @@
  */
 #include "edge/target/kind.h"
 #include "proto/base/str.h"
+#include "proto/provider/own_server.h"
 #include "proto/provider/preset.h"
 #include "proto/provider/sections.h"
 
@@ -116,6 +117,42 @@ static void F84_only_a_new_provider_with_a_counter_counts_its_input(void **state
                          edge_kind_of_url(urls[i])->counters != 0);
 }
 
+static void only_ollama_com_and_cloud_tags_are_ollamas_cloud(void **state)
+{
+    static const char own[] = "http://gpu:11500/v1";
+    (void)state;
+    assert_true(provider_is_ollama_cloud("https://ollama.com/v1", "qwen3"));
+    assert_true(provider_is_ollama_cloud("https://API.Ollama.com:443/v1", ""));
+    assert_true(provider_is_ollama_cloud(own, "glm:cloud"));
+    assert_true(provider_is_ollama_cloud(own, "gpt-oss:120b-Cloud"));
+    assert_false(provider_is_ollama_cloud(own, "word-cloud"));
+    assert_false(provider_is_ollama_cloud("https://ollama.company.example/v1", "qwen3"));
+    assert_false(provider_is_ollama_cloud("https://gpu.example/x.ollama.com/v1", "qwen3"));
+}
+
+static void a_vllm_with_https_and_a_key_may_be_a_paid_service(void **state)
+{
+    (void)state;
+    assert_true(provider_server_may_bill("vllm", "https://gpu.example/v1", true));
+    assert_false(provider_server_may_bill("vllm", "https://gpu.example/v1", false));
+    assert_false(provider_server_may_bill("vllm", "http://127.0.0.1:8000/v1", true));
+    assert_false(provider_server_may_bill("ollama", "https://gpu.example/v1", true));
+}
+
+static void a_malformed_list_of_models_names_no_server(void **state)
+{
+    static const char *const lists[] = {"",
+                                        "<html>",
+                                        "[]",
+                                        "{\"data\":null}",
+                                        "{\"data\":[7]}",
+                                        "{\"data\":[{\"id\":7,\"owned_by\":\"vllm\"}]}",
+                                        "{\"data\":[{\"id\":\"/\",\"owned_by\":\"\"}]}"};
+    (void)state;
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
+        assert_null(provider_server_of_list(lists[i]).kind);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -124,6 +161,9 @@ int main(void)
         cmocka_unit_test(F80_each_preset_is_the_kind_of_its_url),
         cmocka_unit_test(F110_a_plain_host_is_known_by_its_url_or_else_by_its_name),
         cmocka_unit_test(F84_only_a_new_provider_with_a_counter_counts_its_input),
+        cmocka_unit_test(only_ollama_com_and_cloud_tags_are_ollamas_cloud),
+        cmocka_unit_test(a_vllm_with_https_and_a_key_may_be_a_paid_service),
+        cmocka_unit_test(a_malformed_list_of_models_names_no_server),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

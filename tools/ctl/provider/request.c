@@ -3,6 +3,7 @@
  */
 #include "proto/base/clock.h"
 #include "tools/ctl/provider/provider.h"
+#include "tools/ctl/setup/prose.h"
 #include "tools/ctl/terminal/answer.h"
 
 #include <inttypes.h>
@@ -188,6 +189,9 @@ int provider_report(struct ctl *c, int status)
         " has no price: see 'holdfastctl price set --help', or run 'holdfastctl price update'");
     print_each(c, "warnings", "warning: ", "");
     print_each(c, "notices", "", "");
+    const struct proto_str limit_warning = admin_text_of(c->out, "limit_warning");
+    if (limit_warning.n > 0)
+        prose_warn(c, "%s", limit_warning.p);
     yyjson_mut_val *edges = yyjson_mut_obj_get(c->out, "edges");
     if (edges)
         print_edges(edges, version_of(c->out));

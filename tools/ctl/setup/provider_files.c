@@ -2,6 +2,7 @@
  * Writes the providers of a new installation: as sections of edge.conf with their keys in keys/, or
  * as the first version of the shared document.
  */
+#include "proto/base/str.h"
 #include "proto/base/typed.h"
 #include "proto/net/pem.h"
 #include "proto/provider/sections.h"
@@ -60,7 +61,7 @@ static struct section *add_provider(struct sections *all, const char *name, cons
 static void add_providers(struct sections *all, const struct providers *p)
 {
     const char *const kinds[PROVIDERS] = {
-        [PROVIDER_ANTHROPIC] = "anthropic", [PROVIDER_LOCAL] = p->kind};
+        [PROVIDER_ANTHROPIC] = "anthropic", [PROVIDER_LOCAL] = p->server.kind};
     for (enum provider_id id = 0; id < PROVIDERS; id++) {
         if (!p->one[id].used)
             continue;
@@ -78,6 +79,37 @@ static struct section *add_route(struct sections *all, const char *model, const 
     return s;
 }
 
+/* Ollama also serves MODEL:latest as MODEL. Both names get one price row, so that budgets and
+ * reports see one model. */
+static void add_untagged_route(struct sections *all, const char *model, const char *provider)
+{
+    if (!base_ends_with(model, PROVIDER_OLLAMA_TAG))
+        return;
+    const int n = (int)(strlen(model) - strlen(PROVIDER_OLLAMA_TAG));
+    const struct disk_path untagged = disk_format("%.*s", n, model);
+    if (n > 0 && !sections_find(all, &schema_route, untagged.text))
+        section_set(add_route(all, untagged.text, provider), "price_model", model);
+}
+
+static void add_local_models(struct sections *all, const struct providers *p, const char *provider)
+{
+    const char *kind = p->server.kind;
+    if (!kind)
+        kind = provider;
+    for (unsigned i = 0; i < p->n_models; i++)
+        (void)add_route(all, p->model[i], provider);
+    for (unsigned i = 0; i < p->n_models && strcmp(kind, "ollama") == 0; i++)
+        add_untagged_route(all, p->model[i], provider);
+}
+
+/* The models that the server gets after setup have no price rows of their own. */
+static void set_local_price(struct section *any)
+{
+    section_comment(any, "all of them have one price, and one name in reports");
+    section_comment(any, "delete this price before the route goes to a paid provider");
+    section_set(any, "price_model", PROVIDER_LOCAL_ROW);
+}
+
 static void add_routes(struct sections *all, const struct providers *p)
 {
     enum provider_id rest = PROVIDER_ANTHROPIC;
@@ -87,16 +119,12 @@ static void add_routes(struct sections *all, const struct providers *p)
         rest = PROVIDER_LOCAL;
     if (!p->one[rest].used)
         return;
-    for (unsigned i = 0; i < p->n_models; i++)
-        (void)add_route(all, p->model[i], "local");
+    add_local_models(all, p, "local");
     if (p->one[PROVIDER_ANTHROPIC].used && (rest != PROVIDER_ANTHROPIC || p->shares))
         (void)add_route(all, "claude-*", "anthropic");
     struct section *any = add_route(all, "*", provider_facts[rest].preset->name);
-    if (rest != PROVIDER_LOCAL)
-        return;
-    section_comment(any, "all of them have one price, and one name in reports");
-    section_comment(any, "delete this price before the route goes to a paid provider");
-    section_set(any, "price_model", PROVIDER_LOCAL_ROW);
+    if (rest == PROVIDER_LOCAL)
+        set_local_price(any);
 }
 
 /* It gets the routes that `provider add` gives to a first provider. */
@@ -105,6 +133,8 @@ static void add_preset(struct sections *all, const struct providers *p)
     const char *name = p->preset->name, *kind = name;
     if (strcmp(name, "other") == 0 || provider_preset_is_plain(p->preset))
         kind = NULL; /* The edge may know its host. */
+    if (p->server.kind)
+        kind = p->server.kind;
     struct section *s = add_provider(all, name, kind, &p->of_preset, true);
     if (p->preset->new_dialects &&
         (provider_preset_is_plain(p->preset) || strcmp(p->of_preset.url, p->preset->base_url) == 0))
@@ -113,14 +143,15 @@ static void add_preset(struct sections *all, const struct providers *p)
         section_set(s, "cap_hosts", "true");
     if (p->preset->trusts_cost)
         section_set(s, "trust_cost", "auto");
-    for (unsigned i = 0; i < p->n_models; i++)
-        (void)add_route(all, p->model[i], name);
+    add_local_models(all, p, name);
     struct proto_str models = proto_str_of(p->preset->models ? p->preset->models : "");
     while (models.n > 0) {
         const struct proto_str model = proto_plain_item(&models, " ");
         (void)add_route(all, disk_format("%.*s", (int)model.n, model.p).text, name);
     }
-    (void)add_route(all, "*", name);
+    struct section *any = add_route(all, "*", name);
+    if (p->preset->self_hosted && !provider_is_ollama_cloud(p->of_preset.url, ""))
+        set_local_price(any);
 }
 
 /* Prints the sections below a comment, and closes them. */

@@ -298,10 +298,9 @@ static char *get_models(struct providers *p, char why[REACH_WHY_MAX])
     return text;
 }
 
-/* Asks the server for its models. vLLM and llama.cpp name themselves as their owner. */
+/* Asks the server for its models. Their list also shows which server it is. */
 static void list_models(struct ctl *c, struct providers *p, char why[REACH_WHY_MAX])
 {
-    static const char *const kinds[] = {"vllm", "llamacpp"};
     char *text = get_models(p, why);
     if (!text)
         return;
@@ -313,12 +312,17 @@ static void list_models(struct ctl *c, struct providers *p, char why[REACH_WHY_M
         const char *id = yyjson_get_str(yyjson_obj_get(row, "id"));
         if (id && take_model(c, id, p) != CTL_OK)
             c->error[0] = '\0';
-        for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
-            if (yyjson_equals_str(yyjson_obj_get(row, "owned_by"), kinds[i]))
-                p->kind = kinds[i];
     }
     yyjson_doc_free(doc);
+    p->server = provider_server_of_list(text);
     free(text);
+}
+
+static void warn_if_unrecognised(struct ctl *c, const struct providers *p)
+{
+    const char *url = local_server(p)->url;
+    if (!p->server.kind && !p->server.is_mock && !provider_is_ollama_cloud(url, ""))
+        prose_warn(c, PROVIDER_LIMIT_UNCHECKED, url);
 }
 
 static int read_models(struct ctl *c, const struct args *a, bool asks, struct providers *p)
@@ -339,6 +343,8 @@ static int read_models(struct ctl *c, const struct args *a, bool asks, struct pr
                       "%s/models gives no models (%s). Start the server, or name a model with "
                       "--local-model. If it wants a key, check --local-key-file",
                       url, why);
+    if (rv == CTL_OK)
+        warn_if_unrecognised(c, p);
     return rv;
 }
 
@@ -423,12 +429,29 @@ static int read_preset_key(struct ctl *c, const struct args *a, bool asks, struc
     return check_clear_text(c, &p->of_preset);
 }
 
+/* The server may be a hosted provider, so it is asked without the key. */
+static void recognise_other(struct ctl *c, struct providers *p)
+{
+    char why[REACH_WHY_MAX];
+    const struct provider *one = &p->of_preset;
+    const struct disk_path url = disk_path(one->url, "models");
+    char *text = reach_get((struct reach_get){url.text, .outbound = p->outbound}, why);
+    if (text)
+        p->server = provider_server_of_list(text);
+    free(text);
+    if (p->server.kind && provider_server_may_bill(p->server.kind, one->url, one->key[0] != '\0'))
+        p->server.kind = NULL;
+    warn_if_unrecognised(c, p);
+}
+
 /* Only a server of the operator's own gets --local-price. Any other one may send a bill. */
 static int read_preset_models(struct ctl *c, const struct args *a, bool asks, struct providers *p)
 {
     if (!p->preset || !p->preset->self_hosted) {
         if (args_given(a, "local-price") || args_given(a, "local-model"))
             return refuse(c, "--local-price and --local-model are for ollama, vllm and llamacpp");
+        if (p->preset == &provider_presets[PRESET_other])
+            recognise_other(c, p);
         return CTL_OK;
     }
     int rv = blame(c, take_price(c, args_text(a, "local-price"), p), "--", "local-price");

@@ -8,6 +8,7 @@
 #define HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
 
 #include "proto/base/outbound.h"
+#include "proto/provider/own_server.h"
 #include "proto/provider/preset.h"
 #include "tools/ctl/host/disk.h"
 
@@ -37,9 +38,8 @@ struct providers {
     bool shares; /* The providers go into the shared document, and not into edge.conf. */
     const struct base_outbound *outbound; /* The caller sets the machine's proxy and CAs. */
     /* The remaining fields describe the local server. */
-    const char *direct_url; /* Its URL if it needs no proxy, or else NULL. */
-    /* This is the kind of server, such as "vllm". If `kind` is NULL, the edge guesses the kind. */
-    const char *kind;
+    const char *direct_url;        /* Its URL if it needs no proxy, or else NULL. */
+    struct provider_server server; /* If it has no kind, the preset or the URL decides. */
     /* This CA file verifies the server's certificate. NULL means the system's CAs. */
     const char *authorities;
     char model[PROVIDER_MODELS_MAX][PROTO_NAME_MAX + 1];
