@@ -361,6 +361,13 @@ static void defer_sighup(void)
     pthread_sigmask(SIG_BLOCK, &set, NULL);
 }
 
+/* `grow` and `add-edge` move a single node away from loopback. Calls that are running need it. */
+static void look_for_moved_node(const struct edge *edge)
+{
+    if (edge->config->ledger.cluster.n_nodes == 1 && edge->metrics[0]->gauges.ledger_answers == 0)
+        recall_local_node(edge->config->ledger.gossip, edge->reload.path);
+}
+
 /* Runs until it is cancelled, in sigtimedwait(). Between signals it looks after the file of revoked
  * keys, the roster, and the dates of certificates. */
 static void *wait_for_signals(void *arg)
@@ -379,6 +386,7 @@ static void *wait_for_signals(void *arg)
             drain_all(edge, number);
         } else {
             net_revoked_refresh(edge->config->ledger.revoked, number == SIGHUP);
+            look_for_moved_node(edge);
             recall_save(edge->config->ledger.recall);
         }
         if (number == SIGHUP)

@@ -157,6 +157,13 @@ struct recall *recall_for_tool(struct gossip *g, const struct cluster_conf *conf
     return r;
 }
 
+void recall_local_node(struct gossip *g, const char *conf_file)
+{
+    char copy[PATH_MAX];
+    (void)snprintf(copy, sizeof copy, "%s", conf_file);
+    (void)read_service(g, dirname(copy), "node", "data");
+}
+
 void recall_free(struct recall *r)
 {
     if (r)

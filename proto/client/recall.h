@@ -30,6 +30,9 @@ struct recall *recall_for_edge(struct gossip *g, const struct cluster_conf *conf
                                const char *state_dir);
 struct recall *recall_for_tool(struct gossip *g, const struct cluster_conf *conf,
                                const char *cluster_file);
+/* Merges the file of the node whose node.conf is beside `conf_file`, if there is such a node. A
+ * single node that has moved has no other way to tell a running edge its new address. */
+void recall_local_node(struct gossip *g, const char *conf_file);
 /* Writes the file if something has changed. An edge or a tool makes no file while cluster.conf says
  * the same. Services log a failure, and the next call tries again. Any thread; r may be NULL. */
 void recall_save(struct recall *r);

@@ -151,11 +151,11 @@ test('F88_edges_come_and_go_behind_haproxy', { skip: skipWithoutHaproxy }, async
         return keeperOf(machine).waitLine(line, PATIENCE);
     }
 
-    // The first machine's edge gets its settings before its first start, which stands for the page's restart.
+    // The first machine's edge gets its settings before its first start, which stands for the page's reload.
     const port = Number(new URL((await first.setup(...FREE_PORTS)).url).port);
     await type([first], `${commands('Create the join directory')[0]} --node-host ${FIRST}`);
     const [expose, ...edits] = commands('Include the edges of setup and grow');
-    assert.equal(edits.pop(), 'sudo systemctl restart holdfast-edge.service');
+    assert.equal(edits.pop(), 'sudo systemctl reload holdfast-edge.service');
     for (const line of [`${expose} --listen ${FIRST} --dir holdfast`, ...edits]) {
         await type([first], line);
     }

@@ -130,7 +130,7 @@ test('F101_one_command_grows_adds_renews_and_replaces', { skip }, async (t) => {
         assert.match(stdout, /The edge on machine 2 is missing: .* node at [\d.]+:\d+/);
         assert.equal(status, 4);
         await during(second, ['systemctl disable --now holdfast-edge', 'systemctl enable holdfast-edge'], () => third.type(check));
-        await second.type(`${restart}\n${check}`);
+        await second.type(`sudo systemctl start holdfast-edge\n${restart}\n${check}`);
         await assertServes(second);
     });
 

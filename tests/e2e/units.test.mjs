@@ -54,6 +54,45 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         await machine.sh('systemctl start holdfast-edge');
     });
 
+    /** Starts a stream, and halts the provider after the first line. The returned function lets the stream finish. */
+    async function haltStream() {
+        const body = { model: 'gpt-4o-mini', stream: true, messages: [{ role: 'user', content: 'Hello' }], metadata: { mock_interval_ms: '50' } };
+        const client = await machine.start(['sh', '-c', `mock=$(systemctl show -P MainPID mock)
+            curl -sN http://127.0.0.1:7406/v1/chat/completions -H 'Authorization: Bearer ${key}' --json '${JSON.stringify(body)}' |
+            { read -r line; kill -STOP $mock; echo halted; cat; }`]);
+        await client.waitLine(/^halted/);
+        return async () => {
+            await machine.sh('systemctl kill -s CONT mock');
+            await client.exited;
+            assert.match(client.lines.join('\n'), /"finish_reason":"stop"[^]*\[DONE\]/);
+        };
+    }
+
+    for (const action of ['stop --no-block', 'restart --no-block', 'kill --kill-who=main -s KILL']) {
+        await t.test(`F113 an old process finishes its stream after systemctl ${action}`, async () => {
+            const old = await mainPid(), finish = await haltStream();
+            await machine.sh(`${REPLACE_PROGRAM} && systemctl reload holdfast-edge`);
+            await machine.sh(`systemctl ${action} holdfast-edge`);
+            await until('only the old process to be left', async () => await mainPid() === '0');
+            await machine.sh(`kill -0 ${old}`);
+            await finish();
+            if (action.startsWith('stop')) {
+                await machine.sh('systemctl stop holdfast-edge && systemctl start holdfast-edge');
+            }
+            await serves();
+        });
+    }
+
+    await t.test('F113 expose and add-edge keep a stream running, although the node moves', async () => {
+        const finish = await haltStream(), old = await mainPid();
+        await machine.sh('holdfastctl expose --host 10.0.0.1 && holdfastctl expose --off');
+        await machine.sh(`holdfastctl add-edge --host 10.0.0.4 --node-host 10.0.0.1 --out /srv
+            systemctl restart holdfast-ledger && systemctl reload holdfast-edge`);
+        await finish();
+        await until('the old process to settle its call and end', () => machine.sh(`! kill -0 ${old} && echo ended`));
+        await serves();
+    });
+
     await t.test('a wrapper that clears the environment still starts', async () => {
         const dropIns = '/etc/systemd/system/holdfast-edge.service.d';
         const wrapped = 'ExecStart=/usr/bin/env -i /opt/holdfast/bin/holdfast-edge --config /etc/holdfast/edge.conf';
@@ -64,6 +103,8 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
             const before = await mainPid();
             await machine.sh(`${REPLACE_PROGRAM} && systemctl reload holdfast-edge`);
             assert.equal(await mainPid(), before);
+            await machine.sh('holdfastctl expose --host 10.0.0.1 && holdfastctl expose --off');
+            assert.notEqual(await mainPid(), before);
         } finally {
             await machine.sh(`rm ${dropIns}/wrapper.conf && systemctl daemon-reload`);
         }

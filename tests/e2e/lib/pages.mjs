@@ -31,7 +31,8 @@ export async function type(machines, line, at = machines[0]) {
     if (remote) {
         return type(machines, remote[2], machines[remote[1] - 1]);
     }
-    if (line === 'sudo systemctl restart holdfast-edge.service holdfast-ledger.service') {
+    if (line === 'sudo systemctl restart holdfast-edge.service holdfast-ledger.service' ||
+        line === 'sudo systemctl restart holdfast-ledger.service && sudo systemctl reload holdfast-edge.service') {
         await at.started.at(-1).end();
         await start(at);
         return '';

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * holdfastctl expose (expose.h): plan, check, write the files, restart the edge, report.
+ * holdfastctl expose (expose.h): plan, check, write the files, reload the edge, report.
  */
 #include "tools/ctl/expose/expose.h"
 
@@ -173,23 +173,44 @@ static int await_edge(struct expose *e, const struct own_edge *edge, const char 
     return CTL_OK;
 }
 
-/* A new certificate needs only a reload, which cuts no call. */
+static int fail_rejected(struct expose *e)
+{
+    return ctl_fail(e->c, CTL_UNAVAILABLE, "unavailable",
+                    "the files are written, but the edge still has its old settings. The log of "
+                    "'holdfastctl run' has the cause. Remove it, and repeat this command");
+}
+
+/* A new certificate needs no new process, so even an edge that cannot hand over keeps running. */
+static int reload(struct expose *e, bool systemd, const char **done)
+{
+    if (systemd || keeper_reload(&e->place))
+        *done = "reloaded";
+    if (systemd)
+        return units_reload(e->c);
+    if (keeper_last_result(&e->place) == KEEPER_REJECTED)
+        return fail_rejected(e);
+    return CTL_OK;
+}
+
+/* *done is "restarted" for new settings, even though a hand-over usually applies them. */
 static int apply(struct expose *e, const struct own_edge *edge, bool changed, const char **done)
 {
     const bool systemd = units_active(&e->place);
     if (!systemd && !keeper_is_taken(&e->place))
         return CTL_OK;
-    if (!changed && answers(edge, "/healthz")) {
-        if (systemd || keeper_reload(&e->place))
-            *done = "reloaded";
-        return systemd ? units_reload(e->c) : CTL_OK;
-    }
+    if (!changed && answers(edge, "/healthz"))
+        return reload(e, systemd, done);
     const char *path = answers(&e->before, "/readyz") ? "/readyz" : "/healthz";
     int rv = CTL_OK;
+    enum keeper_result result = KEEPER_APPLIED;
     if (systemd)
-        rv = units_restart(e->c, UNITS_EDGE);
-    else if (!keeper_restart_edge(&e->place))
+        rv = units_apply(e->c, false);
+    else
+        result = keeper_apply(&e->place);
+    if (result == KEEPER_NO_EDGE)
         return CTL_OK;
+    if (result == KEEPER_REJECTED)
+        return fail_rejected(e);
     *done = "restarted";
     return rv == CTL_OK ? await_edge(e, edge, path) : rv;
 }
@@ -387,7 +408,7 @@ const struct args_command cmd_expose = {
     .summary = "Opens the API and the dashboard to other machines.",
     .run = run,
     .options = options,
-    .notes = "The command updates edge.conf and ctl.conf, and restarts the edge. Run it again with "
+    .notes = "The command updates edge.conf and ctl.conf, and reloads the edge. Run it again with "
              "different options to change the settings, or with the same options to reload only "
              "the certificate. See docs/operate/tls.md.",
     .example = "holdfastctl expose --host llm.example.com\n"

@@ -54,7 +54,7 @@ bool expose_uses_variables(const struct place *place);
 bool expose_has_grown(const struct place *place, yyjson_mut_val *record);
 /* Fails unless the edge accepts the file EXPOSE_DRAFT. */
 int expose_check_draft(struct ctl *c, const struct place *place);
-/* Restarts the edge of a setup, and waits for it. *done is false if none runs. */
+/* Applies changed files to the edge of a setup, and waits for it. *done is false if none runs. */
 int expose_restart_edge(struct ctl *c, const struct place *place, bool *done);
 
 extern const struct args_command cmd_expose;

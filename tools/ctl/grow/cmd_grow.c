@@ -650,7 +650,7 @@ const struct args_command cmd_grow = {
              "operator token and weekly price update. To replace a lost machine, list the new one "
              "instead and add --force.\n\n"
              "Without --ssh, the command writes a directory for each other machine and prints the "
-             "remaining steps. With --ssh, it restarts this machine's services if necessary, joins "
+             "remaining steps. With --ssh, it applies the new settings on this machine, joins "
              "the new machines, and waits until all nodes are healthy. If it is interrupted, run "
              "it again.\n\n"
              "With --share-ca, you must replace the CAs if any machine is compromised. See "

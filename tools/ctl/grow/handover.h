@@ -41,7 +41,7 @@ int handover_remove_unfinished(struct ctl *c, const char *out, const char *name)
 #define HANDOVER_STEP_TRUST "Clients must trust " CTL_CONF_SYSTEM_DIR "/certs/web-ca.crt"
 /* Appends a numbered step for the operator to the list `next`. */
 void handover_step(struct ctl *c, yyjson_mut_val *next, const char *text);
-/* Appends the step that restarts this machine's node and edge. */
+/* Appends the step that applies new settings to this machine's node and edge. */
 void handover_step_restart(struct ctl *c, yyjson_mut_val *next, const struct place *p);
 /* Appends the step that brings a changed cluster.conf to the edges that `add-edge` has made. */
 void handover_step_update_edges(struct ctl *c, yyjson_mut_val *next, const struct place *p);

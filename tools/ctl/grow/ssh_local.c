@@ -113,7 +113,7 @@ static int await_edge(struct ssh_local *l)
     while (!(answer = reach_get((struct reach_get){url.text, .own = true}, why))) {
         if (base_mono_ms() >= until_ms)
             return ctl_fail(l->c, CTL_UNAVAILABLE, "unavailable",
-                            "this machine's edge is not ready after its restart: %s. See: "
+                            "this machine's edge is not ready with its new settings: %s. See: "
                             "journalctl -u " UNITS_NODE " -u " UNITS_EDGE,
                             why);
         (void)usleep(POLL_US);
@@ -127,8 +127,9 @@ int ssh_local_restart(struct ssh_local *l, const char *address)
     const bool both = disk_has(SSH_LOCAL_STATE, RESTART_BOTH) || !reach_is_open(address);
     if (!both && !disk_has(SSH_LOCAL_STATE, RESTART_EDGE))
         return CTL_OK;
-    ssh_say(l->c, SSH_LOCAL_NAME, "restarting %s", both ? "the node and the edge" : "the edge");
-    int rv = both ? units_restart_both(l->c) : units_restart(l->c, UNITS_EDGE);
+    ssh_say(l->c, SSH_LOCAL_NAME, "applying the new settings to %s",
+            both ? "the node and the edge" : "the edge");
+    int rv = units_apply(l->c, both);
     if (rv == CTL_OK)
         rv = await_edge(l);
     if (rv == CTL_OK)

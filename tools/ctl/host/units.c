@@ -6,6 +6,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/file.h"
+#include "proto/base/hand_over.h"
 #include "proto/base/str.h"
 #include "tools/ctl/host/child.h"
 
@@ -181,10 +182,55 @@ int units_restart(struct ctl *c, const char *unit)
     return start_units(c, argv, &argv[2]);
 }
 
-int units_restart_both(struct ctl *c)
+/* The edge stops first, so that it can settle its calls. */
+static int restart_both(struct ctl *c)
 {
     const char *const argv[] = {"systemctl", "restart", UNITS_EDGE, UNITS_NODE, NULL};
     return start_units(c, argv, &argv[2]);
+}
+
+/* The edge must have the socket of edge/handover/channel.c. Its unit must ask for a hand-over, which
+ * it does not do if a drop-in replaces ExecStart. */
+static bool edge_can_hand_over(void)
+{
+    static const char script[] =
+        "grep -q \"@holdfast-edge/[0-9]*/$(systemctl show -P MainPID $0)\\$\" /proc/net/unix && "
+        "systemctl show -P ExecReload $0 | grep -q " HAND_OVER_VARIABLE " && "
+        "[ $(systemctl cat $0 | grep -c ^ExecStart=) = 1 ]";
+    const char *const argv[] = {"sh", "-c", script, UNITS_EDGE, NULL};
+    char said[CHILD_TAIL_MAX];
+    return child_run(argv, (struct child_user){0}, said) == 0;
+}
+
+static int reload_edge(struct ctl *c)
+{
+    const char *const argv[] = {"systemctl", "reload", UNITS_EDGE, NULL};
+    char said[CHILD_TAIL_MAX], logged[CHILD_TAIL_MAX];
+    const int64_t since_us = base_wall_us();
+    if (child_run(argv, (struct child_user){0}, said) == 0)
+        return CTL_OK;
+    const char *cause = said;
+    if (read_journal(UNITS_EDGE, since_us, logged))
+        cause = logged;
+    return ctl_fail(c, CTL_UNAVAILABLE, "unavailable",
+                    "the files are written, but the edge still has its old settings. Remove the "
+                    "cause, and repeat this command:\n%s",
+                    cause);
+}
+
+int units_apply(struct ctl *c, bool with_node)
+{
+    const bool can_hand_over = edge_can_hand_over();
+    if (!can_hand_over && with_node)
+        return restart_both(c);
+    if (!can_hand_over)
+        return units_restart(c, UNITS_EDGE);
+    int rv = CTL_OK;
+    if (with_node)
+        rv = units_restart(c, UNITS_NODE);
+    if (rv == CTL_OK)
+        rv = reload_edge(c);
+    return rv;
 }
 
 int units_reload(struct ctl *c)

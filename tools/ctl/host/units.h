@@ -31,8 +31,10 @@ int units_place(struct ctl *c, const struct place *p);
 /* Starts the unit, now and at each boot. If its program cannot start, the error quotes its log. */
 int units_enable(struct ctl *c, const char *unit);
 int units_restart(struct ctl *c, const char *unit);
-/* Restarts the node and the edge. The edge stops first, so that it can settle its calls. */
-int units_restart_both(struct ctl *c);
+/* Applies changed files to the edge with a reload, which cuts no call. With `with_node`, the node is
+ * restarted first. An edge that is stopped or cannot hand over is restarted instead. If the reload
+ * fails, the edge serves as before, and the error quotes its log. */
+int units_apply(struct ctl *c, bool with_node);
 /* Reloads the node and the edge, if they run. */
 int units_reload(struct ctl *c);
 

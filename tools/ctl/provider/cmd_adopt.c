@@ -50,7 +50,7 @@ static int read_file(struct adopt *d)
     if (!base_conf_get(d->conf, "edge", "providers_key"))
         return ctl_fail(d->c, CTL_USAGE, "config",
                         "%s has no providers_key in [edge], so its edge would lose these "
-                        "providers. Add that, and restart the edge",
+                        "providers. Add that, and reload the edge",
                         d->path.text);
     movable_find(d->c, d->conf, &d->moved, d->stay);
     return CTL_OK;

@@ -213,7 +213,7 @@ static void report(struct ctl *c, const char *dir, bool only_others)
     handover_step(
         c, next, disk_format("Copy providers.key beside %s, for the edge's user only", files).text);
     handover_step(c, next, "Unless [edge] has it, add there: providers_key = providers.key");
-    handover_step(c, next, "Restart each edge whose key is new");
+    handover_step(c, next, "Reload each edge whose key is new");
 }
 
 static int init_cluster(struct ctl *c, const struct args *a)
@@ -263,7 +263,7 @@ static const struct args_option options[] = {
     {"replace", .help = "regenerate both files and re-encrypt the providers; without the old key, "
                         "the providers are lost"},
     {"restart",
-     .help = "on a machine installed with setup: also update edge.conf and restart the edge"},
+     .help = "on a machine installed with setup: also update edge.conf and reload the edge"},
     {"out", "DIR",
      .help = "only create the missing files in this directory; run 'provider init' later to "
              "register them with the ledger"},

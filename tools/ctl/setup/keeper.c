@@ -31,6 +31,7 @@ enum {
     DAILY_DELAY_MS = 600000, /* The node recovers and catches up before its daily job begins. */
     DAY_S = 86400,
     STARTS_BYTE = 2,
+    RESULT_BYTE = 1 << 29,
     RELOADS_BYTE = 1 << 30,
     RELOAD_MS = 150000, /* for a reload that is under way, and the next one */
     STOP_MS = 30000,    /* A child is killed if it takes longer to stop, beyond an edge's drain. */
@@ -169,7 +170,7 @@ static uint64_t stop_ms(const struct place *p, enum keeper_part part)
 }
 
 /* A keeper of 0.13.0 or earlier lacks that lock, and the signal would kill it. */
-bool keeper_restart_edge(const struct place *p)
+static bool request_restart(const struct place *p)
 {
     const struct flock before = find_lock(p, STARTS_BYTE);
     const uint64_t until_ms = base_mono_ms() + stop_ms(p, KEEPER_EDGE);
@@ -181,6 +182,38 @@ bool keeper_restart_edge(const struct place *p)
         (void)usleep(WATCH_MS * 1000);
     }
     return false;
+}
+
+enum keeper_result keeper_last_result(const struct place *p)
+{
+    const struct flock lock = find_lock(p, RESULT_BYTE);
+    if (lock.l_type == F_UNLCK)
+        return KEEPER_NO_EDGE;
+    return (enum keeper_result)lock.l_len;
+}
+
+enum keeper_result keeper_apply(const struct place *p)
+{
+    const bool can_hand_over = find_lock(p, RELOADS_BYTE).l_type != F_UNLCK;
+    if (can_hand_over && keeper_reload(p)) {
+        const enum keeper_result result = keeper_last_result(p);
+        if (result != KEEPER_NO_EDGE)
+            return result;
+    }
+    if (request_restart(p))
+        return KEEPER_APPLIED;
+    return KEEPER_NO_EDGE;
+}
+
+/* The length of this lock is the result of the last reload. */
+static void show_result(const struct keeper *k, enum keeper_result result)
+{
+    struct flock lock = lock_of(RESULT_BYTE), rest = lock_of(RESULT_BYTE + result);
+    lock.l_len = result;
+    rest.l_len = KEEPER_NO_EDGE;
+    rest.l_type = F_UNLCK;
+    (void)fcntl(k->lock, F_SETLK, &lock);
+    (void)fcntl(k->lock, F_SETLK, &rest);
 }
 
 static void count_start(struct keeper *k, enum keeper_part part)
@@ -353,8 +386,12 @@ static void follow_successor(struct keeper *k, int status)
     const struct keeper_child *edge = &k->child[KEEPER_EDGE];
     const pid_t pid = k->edges.successor;
     const enum keeper_outcome outcome = keeper_edges_outcome(&k->edges, status);
-    if (outcome == KEEPER_FAILED)
+    if (outcome == KEEPER_FAILED) {
         say("the reload of holdfast-edge failed, so nothing has changed\n");
+        show_result(k, KEEPER_REJECTED);
+    } else if (outcome != KEEPER_PENDING) {
+        show_result(k, KEEPER_APPLIED);
+    }
     if (outcome == KEEPER_CHECKED && edge->pid > 0)
         (void)kill(edge->pid, SIGHUP);
     if (outcome == KEEPER_IN_DOUBT && edge->pid > 0)
@@ -374,8 +411,12 @@ static void offer_reload(struct keeper *k)
         return;
     k->edges.is_reload_due = false;
     show_reloading(k, true);
-    if (edge->pid > 0 && !k->stop && !edge->restarting && launch(k, KEEPER_EDGE, true) < 0)
+    if (edge->pid <= 0 || k->stop || edge->restarting) {
+        show_result(k, KEEPER_NO_EDGE);
+    } else if (launch(k, KEEPER_EDGE, true) < 0) {
         say("cannot reload holdfast-edge: %s\n", strerror(errno));
+        show_result(k, KEEPER_REJECTED);
+    }
     show_reloading(k, k->edges.successor > 0);
 }
 

@@ -22,6 +22,12 @@
 
 enum keeper_part { KEEPER_NODE, KEEPER_EDGE, KEEPER_PARTS };
 
+enum keeper_result {
+    KEEPER_APPLIED = 1,
+    KEEPER_REJECTED, /* The edge serves as before, and the keeper's log has the cause. */
+    KEEPER_NO_EDGE,  /* No running edge was reached. */
+};
+
 struct keeper {
     const struct place *place;
     int lock; /* This is the descriptor of the lock file, or 0 if the keeper is not open. */
@@ -57,9 +63,11 @@ bool keeper_is_taken(const struct place *p);
 /* Sends SIGHUP to that keeper, and waits until it has handed over, passed the signal on, or given up.
  * Returns false if no keeper can be reached. */
 bool keeper_reload(const struct place *p);
-/* Asks that keeper to restart its edge, and waits until the new process has begun. Returns false if
- * that does not happen. */
-bool keeper_restart_edge(const struct place *p);
+/* Returns the result of that keeper's last reload. */
+enum keeper_result keeper_last_result(const struct place *p);
+/* Asks that keeper to apply changed files to its edge, and waits for the result. The keeper reloads
+ * the edge, or restarts it if it is stopped or if the keeper is older than 0.24.0. */
+enum keeper_result keeper_apply(const struct place *p);
 /* Locks the installation, and fails if another keeper holds the lock. If `quiet` is true, the
  * children's output is captured and appears only in an error message. */
 int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool quiet);

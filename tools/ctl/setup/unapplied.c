@@ -13,7 +13,6 @@ static const struct way {
     const char *flag;
     const char *command; /* NULL: `what` is edited in edge.conf */
     const char *what;
-    bool reloads; /* the edit needs no restart */
 } ways[] = {
     {"org", "org create --name NAME --credit-line unlimited", .what = "to add an organisation"},
     {"budget", "budget put --budget 1 --limit DOLLARS", .what = "to change it"},
@@ -21,13 +20,13 @@ static const struct way {
     {"provider", "provider add NAME", .what = "to add a provider"},
     {"key-file", "provider set NAME --key-file FILE", .what = "to change a provider's key"},
     {"base-url", "provider set NAME --base-url URL --key-file FILE", .what = "to change its URL"},
-    {"openai-url", .what = "base_url of [provider openai]", .reloads = true},
-    {"anthropic-url", .what = "base_url of [provider anthropic]", .reloads = true},
-    {"local-url", .what = "base_url of [provider local]", .reloads = true},
-    {"openai-key-file", .what = "api_key_file of [provider openai]", .reloads = true},
-    {"anthropic-key-file", .what = "api_key_file of [provider anthropic]", .reloads = true},
-    {"local-key-file", .what = "api_key_file of [provider local]", .reloads = true},
-    {"local-model", .what = "a [route MODEL] with provider = local", .reloads = true},
+    {"openai-url", .what = "base_url of [provider openai]"},
+    {"anthropic-url", .what = "base_url of [provider anthropic]"},
+    {"local-url", .what = "base_url of [provider local]"},
+    {"openai-key-file", .what = "api_key_file of [provider openai]"},
+    {"anthropic-key-file", .what = "api_key_file of [provider anthropic]"},
+    {"local-key-file", .what = "api_key_file of [provider local]"},
+    {"local-model", .what = "a [route MODEL] with provider = local"},
     {"local-price", "price set MODEL --input DOLLARS --output DOLLARS",
      .what = "to change a price"},
     {"listen", "expose --host NAME --listen ADDRESS", .what = "to serve other machines"},
@@ -176,8 +175,8 @@ static void tell_way(const struct setup *s, const struct way *w, struct disk_tex
         disk_print(disk_text_open(how), "%s: %s", w->what,
                    place_command(&s->place, w->command).text);
     else
-        disk_print(disk_text_open(how), "in %s/edge.conf, edit %s. Then %s the edge", s->place.dir,
-                   w->what, w->reloads ? "reload" : "restart");
+        disk_print(disk_text_open(how), "in %s/edge.conf, edit %s. Then reload the edge",
+                   s->place.dir, w->what);
 }
 
 static void check_variable(struct setup *s, yyjson_mut_val *list, enum provider_id id)
