@@ -167,6 +167,7 @@ test('provider changes warn of what 0.21.0 wrote at level 15, the manual removes
     await switchTo(machine, NEW);
     assert.deepEqual(advice(await add(machine, 'xai', 2)),
         ['provider set xai-2 --set trust_cost=auto', 'provider set anthropic-1 --set cache_marks=', 'provider set xai-1 --set trust_cost=']);
+    assert.equal(advice(await add(machine, 'perplexity'))[0], 'provider set perplexity-1 --set trust_cost=auto');
     assert.deepEqual(await settings(), ['cache_marks = add', 'trust_cost = auto'], 'an upgrade changes no setting');
     for (const line of linesUnder('operate/upgrade-notes.md', 'Remove newer provider settings')) {
         await type([machine], line);

@@ -178,6 +178,7 @@ static void F8_a_search_model_pays_for_its_search(void **state)
                   "\"y-search\": {\"litellm_provider\": \"x\", " TOKENS "},"
                   "\"p/sonar-2026-01-02\": {" TOKENS "},"
                   "\"plain\": {" TOKENS SEARCH "},"
+                  "\"perplexity/perplexity/sonar\": {" TOKENS SEARCH "},"
                   "\"x-search-2\": {" TOKENS "}, \"nousresearch\": {" TOKENS "}}",
                   "2026-08-01");
     const int64_t price = INT64_C(30000000000000000);
@@ -187,6 +188,7 @@ static void F8_a_search_model_pays_for_its_search(void **state)
     assert_int_equal(point_of(&p, "y-search", 0, PROTO_UNIT_request, 0), price);
     assert_int_equal(point_of(&p, "plain", 0, PROTO_UNIT_web_search, 0), price);
     assert_true(point_of(&p, "plain", 0, PROTO_UNIT_request, 0) <= 0);
+    assert_true(point_of(&p, "perplexity/perplexity/sonar", 0, PROTO_UNIT_request, 0) <= 0);
     assert_non_null(skip_reason(&p, proto_str_of("x-search-2")));
     assert_non_null(prices_find(&p, proto_str_of("nousresearch")));
     prices_close(&p);
