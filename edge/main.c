@@ -361,10 +361,14 @@ static void defer_sighup(void)
     pthread_sigmask(SIG_BLOCK, &set, NULL);
 }
 
-/* `grow` and `add-edge` move a single node away from loopback. Calls that are running need it. */
-static void look_for_moved_node(const struct edge *edge)
+/* `grow` and `add-edge` move a single node away from loopback, and then reload the edge. The old
+ * process cannot wait until a check of the ledger fails, because its calls would fail first. */
+static void look_for_moved_node(struct edge *edge)
 {
-    if (edge->config->ledger.cluster.n_nodes == 1 && edge->metrics[0]->gauges.ledger_answers == 0)
+    pthread_mutex_lock(&edge->ending);
+    const bool may_have_moved = edge->retired || edge->metrics[0]->gauges.ledger_answers == 0;
+    pthread_mutex_unlock(&edge->ending);
+    if (may_have_moved && edge->config->ledger.cluster.n_nodes == 1)
         recall_local_node(edge->config->ledger.gossip, edge->reload.path);
 }
 

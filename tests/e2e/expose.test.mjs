@@ -238,3 +238,12 @@ test('off_serves_only_this_machine_again', async () => {
     assert.doesNotMatch(text('edge.conf'), /^(trusted_proxies|api_url|\[tls\])/m);
     await serves(first.base_url);
 });
+
+test('F113 expose fails if the hand-over does, and the edge keeps serving', async () => {
+    const { status, stderr } = await tryCtl('expose', '--off', '--port', new URL(mock).port, '--force');
+    assert.match(stderr, /the edge still has its old settings/);
+    assert.equal(status, 3);
+    await serves(first.base_url);
+    await expose('--off', '--port', apiPort, '--force');
+    await serves(first.base_url);
+});

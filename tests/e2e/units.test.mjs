@@ -10,6 +10,7 @@ import { until } from './lib/wait.mjs';
 const UNITS = ['holdfast-ledger', 'holdfast-edge'];
 const RESTART = `systemctl restart ${UNITS.join(' ')}`;
 const SETUP = '/opt/holdfast/bin/holdfastctl setup --local-url http://127.0.0.1:8400/v1';
+const CHAT = { model: 'gpt-4o-mini', messages: [{ role: 'user', content: 'Hello' }] };
 const DATA = '/var/lib/holdfast/node';
 const LAST_RELEASE_WITHOUT_NOTIFICATION = '38e9f2d8';
 const START_JOURNAL = `cd /etc/systemd/system && rm service.d/log.conf
@@ -56,7 +57,7 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
 
     /** Starts a stream, and halts the provider after the first line. The returned function lets the stream finish. */
     async function haltStream() {
-        const body = { model: 'gpt-4o-mini', stream: true, messages: [{ role: 'user', content: 'Hello' }], metadata: { mock_interval_ms: '50' } };
+        const body = { ...CHAT, stream: true, metadata: { mock_interval_ms: '50' } };
         const client = await machine.start(['sh', '-c', `mock=$(systemctl show -P MainPID mock)
             curl -sN http://127.0.0.1:7406/v1/chat/completions -H 'Authorization: Bearer ${key}' --json '${JSON.stringify(body)}' |
             { read -r line; kill -STOP $mock; echo halted; cat; }`]);
@@ -83,14 +84,16 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         });
     }
 
-    await t.test('F113 expose and add-edge keep a stream running, although the node moves', async () => {
-        const finish = await haltStream(), old = await mainPid();
+    await t.test('F113 expose cuts no stream, and a call at the old process finds a node that has moved', async () => {
+        const finish = await haltStream();
         await machine.sh('holdfastctl expose --host 10.0.0.1 && holdfastctl expose --off');
-        await machine.sh(`holdfastctl add-edge --host 10.0.0.4 --node-host 10.0.0.1 --out /srv
-            systemctl restart holdfast-ledger && systemctl reload holdfast-edge`);
         await finish();
-        await until('the old process to settle its call and end', () => machine.sh(`! kill -0 ${old} && echo ended`));
-        await serves();
+        await machine.sh('holdfastctl add-edge --host 10.0.0.4 --node-host 10.0.0.1 --out /srv && systemctl restart holdfast-ledger');
+        const waiting = await machine.start(['curl', '-sv', 'http://127.0.0.1:7406/v1/chat/completions', '-H', `Authorization: Bearer ${key}`,
+            '--json', JSON.stringify(CHAT)]);
+        await waiting.waitLine(/^> POST/);
+        await machine.sh('systemctl reload holdfast-edge');
+        assert.equal((await waiting.waitLine(/^< HTTP\S+ (\d+)/))[1], '200');
     });
 
     await t.test('a wrapper that clears the environment still starts', async () => {
