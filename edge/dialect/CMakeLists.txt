@@ -5,7 +5,7 @@ target_sources(holdfast_edge PRIVATE amend.c anthropic.c anthropic_error.c audio
     gemini_json.c identity.c ids.c image.c images.c json.c length.c lift.c media.c messages.c meter.c
     interactions.c interactions_answer.c interactions_count.c interactions_input.c
     moderations.c multipart.c openai.c openai_error.c others.c outline.c parameters.c path.c pieces.c
-    odd_error.c prefix.c refusal.c rerank.c responses.c size.c
+    json_end.c openai_format.c odd_error.c prefix.c refusal.c rerank.c responses.c size.c
     search.c speech.c sse.c stream_end.c summary.c transcription.c uncounted.c unescape.c units.c unsigned.c
     hosts.c input_media.c usage.c cache_mark.c cost_field.c counted_content.c counter.c diagnostics.c thinking.c turn.c
     deferred.c provider_error.c)

@@ -174,6 +174,7 @@ const struct edge_dialect edge_dialect_chat = {
     .bound_field = "max_tokens",
     .has_newer_bound = true,
     .usage_on_request = true,
+    .has_labels = true,
     .turns = "messages",
     .swap = EDGE_SWAP_ANY,
     .read = read_chat,

@@ -328,6 +328,7 @@ struct edge_dialect {
     bool stores_by_default; /* The provider stores an answer unless the request forbids that. */
     bool always_streams;    /* The path asks for a stream; the body does not. */
     bool usage_on_request;  /* A stream reports its usage only if stream_options asks for it. */
+    bool has_labels;        /* A repair may drop `user` and the like: edge/translate/hints.h. */
     bool reads_fallbacks;   /* `read` bounds the cost of the field `fallbacks`: others.h. */
     bool all_verbose;       /* Every model of the API can answer in `verbose_json`. */
 

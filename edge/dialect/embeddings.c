@@ -36,5 +36,5 @@ static bool read_embeddings(struct edge_call *call, struct edge_error *error)
 
 const struct edge_dialect edge_dialect_embeddings = {
     EDGE_OPENAI,          .path = "/v1/embeddings", .upstream_path = "/embeddings",
-    .name = "embeddings", .read = read_embeddings,
+    .name = "embeddings", .read = read_embeddings,  .has_labels = true,
 };

@@ -3,6 +3,7 @@
 
 #include "edge/dialect/cache_mark.h"
 #include "edge/dialect/odd_error.h"
+#include "edge/dialect/openai_format.h"
 #include "proto/text/each.h"
 #include "proto/text/printed.h"
 
@@ -247,6 +248,13 @@ static yyjson_doc *meter_json(struct edge_meter *meter, const char *text, size_t
     return doc;
 }
 
+/* An error may have usage too, and must reach the client. */
+static bool is_report(yyjson_val *event)
+{
+    return yyjson_is_obj(yyjson_obj_get(event, "usage")) &&
+           yyjson_get_len(yyjson_obj_get(event, "error")) == 0 && !edge_odd_error_read(event, NULL);
+}
+
 bool edge_openai_event(const struct edge_call *call, struct edge_meter *meter, const char *data,
                        size_t n)
 {
@@ -258,10 +266,14 @@ bool edge_openai_event(const struct edge_call *call, struct edge_meter *meter, c
     edge_meter_hour_cache(call, &meter->usage);
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *choices = yyjson_obj_get(root, "choices");
-    bool only_usage = yyjson_is_arr(choices) && yyjson_arr_size(choices) == 0 &&
-                      yyjson_is_obj(yyjson_obj_get(root, "usage"));
+    const bool only_usage = yyjson_arr_size(choices) == 0 && is_report(root);
+    const bool hidden = only_usage && call->dialect->usage_on_request && !call->wants_usage;
+    if (meter->chunks != NULL && !only_usage)
+        edge_chunks_correct(meter->chunks, root, choices);
+    else if (meter->chunks != NULL && !hidden && !yyjson_is_arr(choices))
+        edge_chunks_add_choices(meter->chunks, root);
     yyjson_doc_free(doc);
-    return only_usage && !call->wants_usage;
+    return hidden;
 }
 
 void edge_openai_answer(const struct edge_call *call, struct edge_meter *meter, const char *body,

@@ -124,6 +124,7 @@ struct edge_meter {
     char model[PROTO_NAME_MAX + 1];
     struct edge_outline *outline; /* set while a long answer is read: outline.h */
     struct edge_summary *summary; /* This is NULL unless the call is traced. */
+    struct edge_chunks *chunks;   /* It corrects the events of a chat, or is NULL: openai_format.h. */
 };
 
 /* Merges a usage object into *usage. False: it is not one, or reports neither tokens nor a cost. */

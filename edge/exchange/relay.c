@@ -391,7 +391,7 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
     x->reply.whole = complete && !edge_answer_hides_output(&x->reply.meter, x->money.end);
     x->finish = FINISH_ERROR;
     const bool is_blocked = complete && exchange_is_blocked(x);
-    (void)exchange_translate_answer(x); /* a proxy's error page passes as it is */
+    (void)exchange_translate_answer(x); /* a proxy's error page is not translated */
     if (is_blocked)
         fail(x, "provider_misconfigured", "The call has failed: " BASE_WEB_PAGE_CAUSE ".");
     else if (complete && edge_api_is_retired(x->reply.status, exchange_error_text(x)))
@@ -418,6 +418,7 @@ static bool read_answer(struct edge_exchange *x, struct edge_scanner *scanner)
     (void)meter_error(x, edge_buf_str(&r->answer));
     read_cost_field(x);
     exchange_sign_answer(x);
+    exchange_correct_answer(x);
     if (r->fetch->end != FETCH_COMPLETE || !exchange_translate_answer(x) ||
         !edge_transcript_wrap(&x->request.call, &r->answer) || !exchange_answer_fits(x))
         return false;
@@ -671,6 +672,7 @@ enum exchange_state exchange_relay(struct edge_exchange *x)
         x->reply.sse.event_max = EDGE_SSE_IMAGES_MAX;
     exchange_guard_try(x);
     exchange_read_head(x);
+    exchange_correct_events(x);
     note_error_time(x); /* An error in the body will have a later time. */
     return exchange_relayed(x);
 }

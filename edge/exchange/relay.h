@@ -5,6 +5,7 @@
 #define HOLDFAST_EDGE_EXCHANGE_RELAY_H
 
 #include "edge/dialect/bedrock.h"
+#include "edge/dialect/openai_format.h"
 #include "edge/dialect/sse.h"
 #include "edge/exchange/step.h"
 #include "edge/money/answer.h"
@@ -45,6 +46,7 @@ struct exchange_reply {
     bool framed;                    /* The provider sends its stream in the frames of Bedrock. */
     struct edge_frames frames;
     struct edge_sse sse;
+    struct edge_chunks chunks;
     size_t unjudged_before; /* sse.unjudged at the last event that was read and passed on */
     struct base_buf out;    /* the part of a stream that is being passed on */
     struct base_buf answer; /* a buffered answer, with the header fields that go with it: */

@@ -506,6 +506,7 @@ void exchange_close_reply(struct exchange_reply *reply)
 {
     CHECK(reply->fetch == NULL && reply->translator == NULL);
     edge_sse_close(&reply->sse);
+    edge_chunks_close(&reply->chunks);
     base_buf_close(&reply->frames.held);
     base_buf_close(&reply->out);
     base_buf_close(&reply->answer);

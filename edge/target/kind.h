@@ -89,6 +89,9 @@ struct edge_provider_kind {
     /* The provider's Gemini models refuse a conversation in which a tool call has no thought
      * signature (Gemini's opaque record of the reasoning behind the call). */
     bool wants_signatures;
+    /* A chat that ends with a tool call may have the finish reason `stop`. */
+    bool stops_after_calls;
+    bool reports_unasked; /* A chat's stream reports its usage even without stream_options. */
     /* In the Messages and Responses APIs, it sends a stream's headers before it generates. */
     bool early_head;
     bool bills_timeouts;    /* The provider bills a call that it answers with status 408. */

@@ -25,6 +25,7 @@ static const struct {
     {"/store", {"store"}},
     {"/safety_identifier", {"safety_identifier"}},
     {"/user", {"user"}},
+    {"/stream_options", {"stream_options"}},
     {"/top_k", {"top_k"}},
     {"/top_p", {"top_p", "topP"}},
     {"/min_p", {"min_p"}},
@@ -62,10 +63,27 @@ static const struct {
 enum { HINTS = sizeof hints / sizeof *hints };
 _Static_assert(HINTS <= 32, "each hint has a bit");
 
-/* The first rows only label a chat for the provider's records. They are no hints in other APIs: a
- * response without `store` would be stored. Their names are common words, so an error counts only
- * if it calls a field unknown. */
-enum { LABELS = 4 };
+/* The first rows only label a chat or an embedding for the provider's records. They are no hints in
+ * other APIs: a response without `store` would be stored. Their names are common words, so an error
+ * counts only if it calls a field unknown, or that very field not supported. */
+enum {
+    LABELS = 4,
+    FIRST_TUNING = LABELS + 1, /* The rows from this one on tune the answer. */
+};
+_Static_assert(EDGE_HINTS_LABELS == (1 << LABELS) - 1, "the labels are the first rows");
+_Static_assert(EDGE_HINTS_STREAM_OPTIONS == 1 << LABELS, "stream_options follows the labels");
+
+static bool is_not_supported(const char *words, const char *label)
+{
+    static const char *const quotes[] = {"", "`", "'"};
+    char phrase[sizeof "safety_identifier' is not supported"];
+    for (size_t i = 0; i < sizeof quotes / sizeof *quotes; i++) {
+        (void)snprintf(phrase, sizeof phrase, "%s%s is not supported", label, quotes[i]);
+        if (edge_text_names(words, phrase, strlen(phrase)))
+            return true;
+    }
+    return false;
+}
 
 unsigned edge_hints_named(const char *words)
 {
@@ -75,6 +93,9 @@ unsigned edge_hints_named(const char *words)
                                           "extra_forbidden",   "extra inputs",
                                           "only allowed when", NULL};
     unsigned named = 0;
+    for (unsigned i = 0; i < LABELS; i++)
+        if (is_not_supported(words, hints[i].names[0]))
+            named |= 1U << i;
     for (unsigned i = edge_text_mentions(words, unknown) ? 0 : LABELS; i < HINTS; i++)
         for (const char *const *name = hints[i].names; *name != NULL; name++)
             if (edge_text_names(words, *name, strlen(*name)))
@@ -95,7 +116,7 @@ bool edge_hints_depend_on_values(const char *words)
 unsigned edge_hints_of(const struct edge_call *call)
 {
     unsigned present = 0;
-    for (unsigned i = call->dialect->schema == EDGE_SCHEMA_CHAT ? 0 : LABELS; i < HINTS; i++)
+    for (unsigned i = call->dialect->has_labels ? 0 : LABELS; i < HINTS; i++)
         if (yyjson_ptr_get(call->root, hints[i].pointer) != NULL)
             present |= 1U << i;
     return present;
@@ -112,11 +133,14 @@ static void add_scalar(struct proto_sha256 *h, yyjson_val *value)
 uint64_t edge_hints_values(const struct edge_call *call)
 {
     const bool has_tools = yyjson_arr_size(yyjson_obj_get(call->root, "tools")) > 0;
+    /* OpenAI refuses `metadata` only in a chat that it does not store. */
+    const bool is_stored = yyjson_is_true(yyjson_obj_get(call->root, "store"));
     struct proto_sha256 h;
     struct proto_hash hash;
     proto_sha256_init(&h);
     proto_sha256_add(&h, &has_tools, sizeof has_tools);
-    for (unsigned i = LABELS; i < HINTS; i++) {
+    proto_sha256_add(&h, &is_stored, sizeof is_stored);
+    for (unsigned i = FIRST_TUNING; i < HINTS; i++) {
         yyjson_val *value = yyjson_ptr_get(call->root, hints[i].pointer);
         add_scalar(&h, value);
         JSON_EACH_FIELD (name, inner, value)

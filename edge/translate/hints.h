@@ -12,7 +12,13 @@
 #include "edge/translate/losses.h"
 
 /* Hints are sets of bits, as in edge_repairs.hints. `words` come from edge_error_words. */
-enum { EDGE_HINTS_METADATA = 1 << 0 }; /* The set that has only a chat's `metadata`. */
+enum {
+    EDGE_HINTS_METADATA = 1 << 0,
+    /* `metadata`, `store`, `safety_identifier` and `user`, in an API that has_labels. */
+    EDGE_HINTS_LABELS = (1 << 4) - 1,
+    /* Without `stream_options`, most providers report no usage, so the charge depends on it. */
+    EDGE_HINTS_STREAM_OPTIONS = 1 << 4,
+};
 
 /* Returns the hints that an error names. The lowest bit is its most likely cause. */
 unsigned edge_hints_named(const char *words);
@@ -20,7 +26,7 @@ unsigned edge_hints_named(const char *words);
 bool edge_hints_depend_on_values(const char *words);
 /* Returns the hints that an open call has. */
 unsigned edge_hints_of(const struct edge_call *call);
-/* Returns a hash of the values of those hints, and of whether the call has tools. */
+/* Returns a hash of the values of those hints, and of whether the call has tools or is stored. */
 uint64_t edge_hints_values(const struct edge_call *call);
 
 /* Removes the hints of call->amends.repairs from a copy of the call's document. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The list of an answer's items (reader.h), and its way to the shape.
  */
+#include "edge/dialect/find.h"
 #include "edge/translate/draft.h"
 #include "edge/translate/reader.h"
 
@@ -186,7 +187,7 @@ void items_set_id(struct edge_translator *t, struct item *call, struct proto_str
     if (id.n == 0 || base_buf_len(&call->id) > 0)
         return;
     keep_in_room(t, &call->id, id);
-    call->id_hash = tools_hash(id);
+    call->id_hash = edge_text_hash(id);
 }
 
 void items_add_name(struct edge_translator *t, struct item *call, struct proto_str piece)
@@ -213,24 +214,6 @@ struct item *items_add_call(struct edge_translator *t, struct proto_str id, stru
     return call;
 }
 
-/* Follows the arguments far enough to see their end. */
-static void follow_json(struct item *call, struct proto_str text)
-{
-    for (uint32_t i = 0; i < text.n; i++) {
-        const char c = text.p[i];
-        if (call->json.in_string) {
-            call->json.in_string = call->json.escaped || c != '"';
-            call->json.escaped = !call->json.escaped && c == '\\';
-        } else if (c == '"') {
-            call->json.in_string = true;
-        } else if (c == '{') {
-            call->json.depth++;
-        } else if (c == '}' && call->json.depth > 0) {
-            call->json.complete = --call->json.depth == 0;
-        }
-    }
-}
-
 static void write_in_order(struct edge_translator *t, struct item *item, struct proto_str text)
 {
     const bool is_closed = item < &t->items[t->at];
@@ -242,7 +225,7 @@ static void write_in_order(struct edge_translator *t, struct item *item, struct 
         item->has_ink = has_ink;
     }
     if (item->kind == ITEM_CALL)
-        follow_json(item, text);
+        edge_json_end_follow(&item->json, text);
     item->bytes += text.n;
     keep_in_room(t, &item->text, text);
     if (t->open && item == &t->items[t->at])

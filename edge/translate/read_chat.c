@@ -3,6 +3,7 @@
  */
 #include "edge/translate/reader.h"
 
+#include "edge/dialect/find.h"
 #include "proto/text/each.h"
 
 /* Some providers give all calls the same index, or none. NULL: this piece begins a call. */
@@ -23,7 +24,7 @@ static void read_call(struct edge_translator *t, yyjson_val *piece, bool whole)
     yyjson_val *arguments = yyjson_obj_get(function, "arguments");
     const struct proto_str id = edge_json_text(piece, "id"),
                            name = edge_json_text(function, "name");
-    const uint64_t id_hash = id.n > 0 ? tools_hash(id) : 0;
+    const uint64_t id_hash = id.n > 0 ? edge_text_hash(id) : 0;
     int64_t index = -1;
     (void)edge_json_count(yyjson_obj_get(piece, "index"), &index);
     struct item *call =

@@ -14,6 +14,7 @@
 #ifndef HOLDFAST_EDGE_TRANSLATE_READER_H
 #define HOLDFAST_EDGE_TRANSLATE_READER_H
 
+#include "edge/dialect/json_end.h"
 #include "edge/translate/answers.h"
 #include "edge/translate/carried.h"
 #include "edge/translate/failure.h"
@@ -32,10 +33,7 @@ struct item {
     int64_t index;    /* The call's `index` in a chat's chunks, or -1 if they have none. */
     uint64_t id_hash; /* The hash of the provider's id, or 0 if the provider has sent none. */
     struct tool tool;
-    struct {
-        uint32_t depth;
-        bool in_string, escaped, complete;
-    } json; /* This state tracks the arguments' JSON, to detect where it ends. */
+    struct edge_json_end json; /* This state tracks the arguments' JSON, to detect where it ends. */
 };
 
 enum stop { STOP_UNKNOWN, STOP_DONE, STOP_CALLS, STOP_LENGTH, STOP_FILTER };

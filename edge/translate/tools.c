@@ -1,17 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/translate/tools.h"
 
+#include "edge/dialect/find.h"
+
 #include <stdio.h>
 
 /* FNV-1a. Whoever makes two names collide gets a refusal. */
-uint64_t tools_hash(struct proto_str s)
-{
-    uint64_t hash = UINT64_C(0xcbf29ce484222325);
-    for (uint32_t i = 0; i < s.n; i++)
-        hash = (hash ^ (unsigned char)s.p[i]) * UINT64_C(0x100000001b3);
-    return hash;
-}
-
 static bool copy_name(char out[EDGE_TRANSLATED_NAME_MAX + 1], struct proto_str name)
 {
     if (name.n == 0)
@@ -34,20 +28,20 @@ bool tool_name(struct tool *t, struct proto_str space, struct proto_str name)
     int n =
         snprintf(whole, sizeof whole, "%s%s%s", plain ? "" : t->space, plain ? "" : "__", t->name);
     if (n > TOOL_FUNCTION_MAX) {
-        const unsigned hash = (unsigned)(tools_hash(proto_str_of(whole)) >> 32);
+        const unsigned hash = (unsigned)(edge_text_hash(proto_str_of(whole)) >> 32);
         n = TOOL_FUNCTION_MAX - HASH_BYTES;
         while (n > 0 && (whole[n] & 0xc0) == 0x80) /* inside a character */
             n--;
         n += snprintf(whole + n, HASH_BYTES + 1, "_%08x", hash);
     }
     memcpy(t->function, whole, (size_t)n);
-    t->hash = tools_hash(proto_str_of(t->function));
+    t->hash = edge_text_hash(proto_str_of(t->function));
     return true;
 }
 
 struct tool *tools_find(struct base_buf *tools, struct proto_str function)
 {
-    const uint64_t hash = tools_hash(function);
+    const uint64_t hash = edge_text_hash(function);
     for (size_t i = 0, n = tools_count(tools); i < n; i++) {
         struct tool *t = tools_at(tools, i);
         if (t->hash == hash && proto_str_eq(function, proto_str_of(t->function)))

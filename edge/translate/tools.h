@@ -22,7 +22,7 @@ enum tool_kind {
 };
 
 struct tool {
-    uint64_t hash;                        /* This is tools_hash of `function`. */
+    uint64_t hash;                        /* This is edge_text_hash of `function`. */
     char function[TOOL_FUNCTION_MAX + 1]; /* This is the tool's name in the provider's request. */
     char space[EDGE_TRANSLATED_NAME_MAX + 1], name[EDGE_TRANSLATED_NAME_MAX + 1];
     enum tool_kind kind;
@@ -31,7 +31,6 @@ struct tool {
 /* Zeroes *t, and sets its names from the namespace `space` and `name`. Returns false if either is
  * too long or contains a NUL, or if `name` is empty. */
 bool tool_name(struct tool *t, struct proto_str space, struct proto_str name);
-uint64_t tools_hash(struct proto_str s);
 /* Returns the tool whose name in the provider's request is `function`, or NULL. The pointer is valid
  * until the list grows. */
 struct tool *tools_find(struct base_buf *tools, struct proto_str function);

@@ -115,6 +115,23 @@ function assertNoFault(calls, faultOf) {
     assert.deepEqual(faults.map(([call, fault]) => `${nameOf(call)}: ${fault}`), []);
 }
 
+/** These providers' errors have no `error.message`, so a chat client gets one beside the other fields. */
+function withMessage(answer) {
+    const body = JSON.parse(answer);
+    const { type, param, code, message, error, detail } = body;
+    return JSON.stringify({ ...body, error: { type, param, code, message: [message, error, detail, answer].find((text) => typeof text === 'string') } });
+}
+
+/** Mistral has sent tool calls without a type, and Hugging Face one with the index -1. */
+function withUsualCalls(answer) {
+    return answer.replace(/^data: (.*"tool_calls":\[.*)$/gm, (line, data) => {
+        const event = JSON.parse(data);
+        const odd = event.choices[0].delta.tool_calls.filter((call) => call.index < 0 || (call.function.name && !call.type));
+        odd.forEach((call) => Object.assign(call, { index: Math.max(call.index, 0), type: 'function' }));
+        return odd.length > 0 ? `data: ${JSON.stringify(event)}` : line;
+    });
+}
+
 /** The status and the answer that the client should get. */
 function expectedOf(pair) {
     const { provider, status, answer, isStream } = pair;
@@ -123,6 +140,12 @@ function expectedOf(pair) {
     }
     if (provider === 'bedrock-claude' && status === 400) {
         return { status, answer: JSON.stringify({ type: 'error', error: { type: 'invalid_request_error', ...JSON.parse(answer) } }) };
+    }
+    if (pair.api === 'chat' && status !== 200 && ['baseten', 'cerebras', 'huggingface', 'mistral'].includes(provider) && !JSON.parse(answer).error?.message) {
+        return { status, answer: withMessage(answer) };
+    }
+    if (pair.api === 'chat' && isStream && ['huggingface', 'mistral'].includes(provider)) {
+        return { status, answer: withUsualCalls(answer) };
     }
     if (provider === 'together_ai' && isStream) { // The client has not asked for the chunk with the usage.
         return { status, answer: answer.replace(/^data: .*"choices":\[\],.*"usage":\{.*\n\n/m, '') };

@@ -207,7 +207,7 @@ test('F83_turns_of_another_kind_of_model_are_adapted', async () => {
     const messages = [USER, { role: 'assistant', content: 'Six.', reasoning_content: 'Look it up.' }, USER];
     const rule = (_, body) => body.messages[1].reasoning_content && refuse("'messages.1' : property 'reasoning_content' is unsupported");
     assert.equal((await call('chat', { model, messages }, rule)).dropped, 'messages.reasoning_content');
-    assert.equal(await story('chat', { model: 'local', messages }, rule), '400 local');
+    assert.equal(await story('chat', { model: 'local', messages }, rule), '200 local,local');
 });
 
 const answer = (status, body) => ({ res }) => res.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));

@@ -176,11 +176,13 @@ const char *exchange_repair_reasoning(struct edge_exchange *x, const char *words
 {
     struct edge_repairs *repairs = &amends->repairs;
     const unsigned asked = edge_history_refused(&x->request.call, words);
+    /* A chat client cannot know which fields the provider behind the edge wants back. */
+    const bool is_chat = x->request.call.dialect->schema == EDGE_SCHEMA_CHAT;
     const char *change = NULL;
-    if ((asked & ~repairs->history) != 0 && may_have_moved(x)) {
+    if ((asked & ~repairs->history) != 0 && (is_chat || may_have_moved(x))) {
         repairs->history |= asked;
         add_lesson(x, HISTORY, ALWAYS, asked);
-        change = "with another target's turns adapted";
+        change = "with its history adapted";
     }
     /* Of these errors, only that about another account's items also concerns their seals. */
     if (asked != 0 && asked != EDGE_HISTORY_NO_ITEM_IDS)
@@ -230,12 +232,19 @@ static bool may_drop_hints(const struct edge_exchange *x, const struct edge_amen
            r->route != edge_targets_route(x->view->targets, first_model);
 }
 
-/* LiteLLM's clients mean `metadata` for the gateway, so even their usual target may refuse it. */
+/* A label does not change the answer, so even the usual target may refuse it. LiteLLM's clients mean
+ * `metadata` for the gateway, so translate_strict does not protect that one. */
 static unsigned droppable_hints(const struct edge_exchange *x, const struct edge_amends *amends)
 {
+    const struct edge_provider *provider = x->request.route->provider;
+    if (provider->translate_strict)
+        return x->ctx->config->foreign_keys ? EDGE_HINTS_METADATA : 0;
+    unsigned hints = EDGE_HINTS_LABELS;
     if (may_drop_hints(x, amends))
-        return ~0U;
-    return x->ctx->config->foreign_keys ? EDGE_HINTS_METADATA : 0;
+        hints = ~(unsigned)EDGE_HINTS_STREAM_OPTIONS;
+    if (provider->kind->reports_unasked && x->request.call.dialect->schema == EDGE_SCHEMA_CHAT)
+        hints |= EDGE_HINTS_STREAM_OPTIONS;
+    return hints;
 }
 
 /* A model that refuses one level of effort must still get the others. */

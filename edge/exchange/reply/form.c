@@ -82,7 +82,41 @@ void exchange_find_error(struct edge_exchange *x)
     r->meter.failed |= r->error_status != 0;
 }
 
+/* This comes last, because the edge judges an error by the provider's own text. */
+static void correct_error(struct edge_exchange *x)
+{
+    struct exchange_reply *r = &x->reply;
+    struct base_buf error = {.limit = EDGE_ANSWER_MAX};
+    if (x->request.call.dialect->schema != EDGE_SCHEMA_CHAT || x->head.sent ||
+        !edge_chat_correct_error(r->status, json_of(r), &error))
+        return;
+    base_buf_close(&r->answer);
+    r->answer = error;
+    (void)snprintf(r->content_type, sizeof r->content_type, "application/json");
+}
+
 /* ---- responses ---- */
+
+static bool is_untranslated_chat(const struct edge_exchange *x)
+{
+    return x->upstream == x->request.call.dialect && x->upstream->schema == EDGE_SCHEMA_CHAT;
+}
+
+void exchange_correct_events(struct edge_exchange *x)
+{
+    struct exchange_reply *r = &x->reply;
+    if (!is_untranslated_chat(x))
+        return;
+    r->chunks.corrected = &r->sse.edited;
+    r->chunks.stops_after_calls = x->request.route->provider->kind->stops_after_calls;
+    r->meter.chunks = &r->chunks;
+}
+
+void exchange_correct_answer(struct edge_exchange *x)
+{
+    if (is_untranslated_chat(x) && x->request.route->provider->kind->stops_after_calls)
+        edge_chat_correct_finish(&x->reply.answer);
+}
 
 /* Such a guardrail has an error code of its own for that. */
 static bool guard_refuses_unreadable(const struct edge_exchange *x)
@@ -133,11 +167,13 @@ static bool write_events(struct edge_exchange *x)
 bool exchange_give_form(struct edge_exchange *x)
 {
     struct exchange_reply *r = &x->reply;
-    if (x->finish != FINISH_ANSWER || r->mode != RELAY_ANSWER)
+    if (x->finish != FINISH_ANSWER)
         return false;
-    if (r->error_status == 0)
-        return needs_events(&x->request.call) && write_events(x);
-    r->mode = RELAY_ERROR;
-    r->status = r->error_status;
-    return false;
+    if (r->mode == RELAY_ANSWER && r->error_status != 0) {
+        r->mode = RELAY_ERROR;
+        r->status = r->error_status;
+    }
+    if (r->mode == RELAY_ERROR)
+        correct_error(x);
+    return r->mode == RELAY_ANSWER && needs_events(&x->request.call) && write_events(x);
 }

@@ -30,8 +30,12 @@ bool exchange_takes_events(const struct edge_exchange *x);
 void exchange_find_error(struct edge_exchange *x);
 /* Returns whether the client can get x->reply.answer, which is in its API now. Any thread. */
 bool exchange_answer_fits(struct edge_exchange *x);
-/* Gives a non-streaming answer its status or its events, just before the client gets it. Returns
- * whether x->reply.answer has become events. */
+/* These two give an untranslated chat OpenAI's format (edge/dialect/openai_format.h). The first
+ * prepares the meter for a stream, and the second corrects x->reply.answer, on any thread. */
+void exchange_correct_events(struct edge_exchange *x);
+void exchange_correct_answer(struct edge_exchange *x);
+/* Gives a non-streaming answer its status, its events or the format of an error, just before the
+ * client gets it. Returns whether x->reply.answer has become events. */
 bool exchange_give_form(struct edge_exchange *x);
 
 #endif
