@@ -2,18 +2,22 @@
 // An ordinary program is served while it has money, and pays about its bill. Real frameworks run
 // with their default settings through two edges. A cell is one framework, model and program, streamed or
 // not, and lib/frameworks/check.mjs judges them all. HOLDFAST_FRAMEWORKS=all runs every cell.
+// After them, two chat clients run a tool loop at every preset (F114), which lib/frameworks/presets.mjs judges.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
+import { CHAT_CLIENTS } from './lib/frameworks/chat-clients.mjs';
 import { check } from './lib/frameworks/check.mjs';
 import { FRAMEWORKS } from './lib/frameworks/frameworks.mjs';
 import { Installation } from './lib/frameworks/installation.mjs';
 import { Mock } from './lib/frameworks/mock.mjs';
+import { Presets } from './lib/frameworks/presets.mjs';
 import { PROGRAMS } from './lib/frameworks/programs.mjs';
 import { PROVIDERS } from './lib/frameworks/providers.mjs';
 import { failuresOf, tableOf } from './lib/frameworks/table.mjs';
 import { together } from './lib/together.mjs';
 
 const CELLS_AT_ONCE = 24;
+const PRESET_CELLS_AT_ONCE = 8;
 
 /** The cells of the usual run, and what each of them guards. */
 const USUAL_CELLS = [
@@ -59,11 +63,15 @@ function chosenCells() {
 const sites = new Map();
 const endings = [];
 const results = new Map();
+const file = { after: (end) => endings.push(end) };
 
 async function startSite(provider) {
-    const file = { after: (end) => endings.push(end) };
     const mock = await Mock.start(file, provider);
-    const [standard, strict] = await Promise.all(['standard', 'strict'].map((ceiling) => Installation.start(file, provider, mock.url, ceiling)));
+    const [standard, strict] = await Promise.all(['standard', 'strict'].map(async (ceiling) => {
+        const installation = await Installation.start(file, mock.url, ceiling);
+        await installation.add([{ provider, mockUrl: mock.url }]);
+        return installation;
+    }));
     return { mock, standard, strict };
 }
 
@@ -88,3 +96,25 @@ for (const cell of chosenCells()) {
     });
 }
 run();
+
+// These cells have no pace, so they run after the others, whose timing they would disturb.
+const ofPresets = together('presets', PRESET_CELLS_AT_ONCE);
+let presets;
+function startPresets() {
+    presets ??= Presets.start(file, PROVIDERS);
+    return presets;
+}
+
+ofPresets.test('every preset has a row in providers.mjs, and every quirk a source', async () => {
+    const { installation } = await startPresets();
+    assert.deepEqual(PROVIDERS.map(({ name }) => name).sort(), (await installation.presetNames()).sort());
+    assert.deepEqual(PROVIDERS.filter(({ quirks }) => quirks.some(({ source }) => !source)), []);
+});
+for (const provider of PROVIDERS) {
+    for (const client of CHAT_CLIENTS) {
+        for (const [form, streams] of [['streamed', true], ['plain', false]]) {
+            ofPresets.test(`${client.name} at preset ${provider.name} ${form}`, async (t) => (await startPresets()).checkToolLoop(t, provider, client, streams));
+        }
+    }
+}
+ofPresets.run();

@@ -38,8 +38,8 @@ for (const name of Object.keys(process.env).filter((each) => /^(LANGSMITH|LANGCH
 
 const PDF = { type: 'application/pdf', name: 'log.pdf' };
 const PAGE_TOKENS = 100;
-const pageSchema = z.object({ page: z.number() });
-const readPage = ({ page }) => prose(PAGE_TOKENS, `Page ${page}. `);
+export const pageSchema = z.object({ page: z.number() });
+export const readPage = ({ page }) => prose(PAGE_TOKENS, `Page ${page}. `);
 
 /** `streamText` reports an error to a callback, while `generateText` throws it. */
 async function vercelStream(request) {
@@ -52,8 +52,8 @@ async function vercelStream(request) {
     return result;
 }
 
-function vercelConversation(model, { streams, hasTool, isChained, offersSearch }) {
-    const request = { model, messages: [] };
+export function vercelConversation(model, { streams, hasTool, isChained, offersSearch }, providerOptions) {
+    const request = { model, providerOptions, messages: [] };
     if (hasTool) {
         request.tools = { [TOOL.name]: ai.tool({ description: TOOL.description, inputSchema: pageSchema, execute: readPage }) };
         request.stopWhen = ai.stepCountIs(STEPS);

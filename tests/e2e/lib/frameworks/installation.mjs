@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// An installation from `setup` and `provider add`, with a second edge, in front of one mock provider.
+// An installation from `setup` and `provider add`, with a second edge, in front of mock providers.
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
@@ -7,11 +7,12 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { Admin } from '../admin.mjs';
 import { program } from '../place.mjs';
-import { Program } from '../process.mjs';
+import { Program, run } from '../process.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY } from '../set-up.mjs';
 import { until } from '../wait.mjs';
 
 const ORG_BUDGET = '1000000'; // Dollars. Only the keys' budgets limit the runs.
+const CUSTOMERS = 'customers'; // The label of the budget for each end user.
 const REFUSAL = /budget_exceeded|budget_in_flight|request_exceeds_budget/;
 
 /** Starts an edge with the first edge's settings, but without the dashboard and the services. Returns its URL. */
@@ -50,31 +51,71 @@ export class Installation {
     prices = new Map();
     #admin;
     #edges;
+    #machine;
 
     /**
-     * @param {import('./providers.mjs').Provider} provider
-     * @param {string} mockUrl
+     * @param {string} mockUrl The default URLs of all providers lead there.
      * @param {'standard' | 'strict'} ceiling
      */
-    static async start(t, provider, mockUrl, ceiling) {
+    static async start(t, mockUrl, ceiling) {
         const machine = new Machine(t, mockUrl, {});
         await machine.setup(...FREE_PORTS, '--provider', 'none', '--budget', ORG_BUDGET);
         await machine.run();
-        const keyFile = join(machine.home, 'provider.key');
-        writeFileSync(keyFile, PROVIDER_KEY);
-        await machine.ctl('provider', 'add', provider.name, '--base-url', mockUrl + provider.path, '--key-file', keyFile);
         if (ceiling === 'strict') {
             await machine.ctl('org', 'set', '--ceiling', 'strict', '--provisional-prices', 'no');
         }
         const { admin_token: token } = await machine.ctl('token', 'create', '--label', 'frameworks');
 
         const installation = new Installation();
+        installation.#machine = machine;
         installation.#admin = new Admin(new URL(machine.stands.link).origin).bearer(token);
         installation.#edges = [machine.stands.url, await startSecondEdge(machine)];
-        for (const model of provider.models) {
-            installation.prices.set(model, (await machine.ctl('price', 'show', model)).points);
-        }
         return installation;
+    }
+
+    /**
+     * `provider add` waits about a second for the edges, so the next one starts as soon as its change is stored.
+     * @param {{provider: import('./providers.mjs').Provider, mockUrl: string, options?: string[]}[]} additions
+     */
+    async add(additions) {
+        const machine = this.#machine;
+        const keyFile = join(machine.home, 'provider.key');
+        const commands = [];
+        writeFileSync(keyFile, PROVIDER_KEY);
+        for (const { provider, mockUrl, options = [] } of additions) {
+            await this.#price(provider);
+            const settings = (provider.settings ?? []).flatMap((setting) => ['--set', setting]);
+            commands.push(machine.ctl('provider', 'add', provider.name, '--preset', provider.name, '--base-url', mockUrl + provider.path,
+                '--key-file', keyFile, ...settings, ...options));
+            const isStored = async () => (await machine.ctl('provider', 'list')).providers.some(({ name }) => name === provider.name);
+            await Promise.race([commands.at(-1), until(`${provider.name} to be stored`, isStored)]);
+        }
+        await Promise.all(commands);
+    }
+
+    async #price({ models, isPriced }) {
+        for (const model of models) {
+            if (!isPriced) {
+                await this.#machine.ctl('price', 'set', model, '--input', '1', '--output', '4');
+            }
+            this.prices.set(model, (await this.#machine.ctl('price', 'show', model)).points);
+        }
+    }
+
+    /** Returns the names of all presets, which `provider add` lists if it gets another name. */
+    async presetNames() {
+        const { holdfastctl, dir, env } = this.#machine;
+        const { stderr } = await run(holdfastctl, ['provider', 'add', 'nobody', '--config', dir], { env, check: false });
+        return /one of (.*?)\. For/s.exec(stderr)[1].split(/,\s+/);
+    }
+
+    /** Gives each end user an ample budget, as the guide to budgets says. */
+    async limitCustomers() {
+        await this.#machine.ctl('budget', 'put', '--scope', 'customer', '--subject', '*', '--limit', ORG_BUDGET, '--label', CUSTOMERS);
+    }
+
+    async chargedToCustomer(name) {
+        return (await this.#admin.ok(`budget/show?budget=${CUSTOMERS}&name=${name}`)).spent_nanos;
     }
 
     /** Returns {url, key, refusals} for a new key with a budget of so many nano-dollars. */

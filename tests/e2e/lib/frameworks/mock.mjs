@@ -17,9 +17,12 @@ const JSON_TYPE = { 'content-type': 'application/json' };
  * @property {number} tokens The length of each answer.
  * @property {number} pace Tokens a second, or Infinity.
  * @property {number} [breaks] The connection of this call, counted from 1, is dropped after half of the answer.
+ * @property {{name: string, inputOf: (step: number) => object}} [tool] The model calls this tool instead of TOOL.
+ * @property {number} [steps] The model needs this many calls instead of STEPS.
  *
  * @typedef {{input: number, cached: number, written: number, output: number, isOpen: boolean, isBroken: boolean}} Call
- * @typedef {Script & {name: string, calls: Call[], cache: Set<string>}} Run `calls` is its bill, in tokens.
+ * @typedef {Script & {name: string, calls: Call[], cache: Set<string>, rejectedAfter: number[]}} Run `calls` is its bill, in
+ *     tokens. For each rejection by a quirk, `rejectedAfter` has the number of billed calls before it.
  */
 
 /** Returns the prefixes of a prompt, from the shortest to the longest. */
@@ -47,6 +50,9 @@ function inputOf(prompt, { cache }, run) {
     return { total, input: total - cached, cached, written: 0 };
 }
 
+/** The mocks share this count, so that a run's name can label a key in an installation with several of them. */
+let runs = 0;
+
 export class Mock {
     url;
     /** Requests that the mock could not read. Each is a fault of the test. */
@@ -71,7 +77,7 @@ export class Mock {
      * @returns {Run}
      */
     newRun(script) {
-        const run = { ...script, name: `run-${String(this.#runs.size).padStart(4, '0')}`, calls: [], cache: new Set() };
+        const run = { ...script, name: `run-${String(runs++).padStart(4, '0')}`, calls: [], cache: new Set(), rejectedAfter: [] };
         this.#runs.set(run.name, run);
         return run;
     }
@@ -93,7 +99,7 @@ export class Mock {
 
     async #serve(incoming, response) {
         const [path] = incoming.url.split('?');
-        if (path.endsWith('/models')) { // `provider add` checks the key here.
+        if (/\/(models|key)$/.test(path)) { // `provider add` checks the key here.
             return response.writeHead(200, JSON_TYPE).end(JSON.stringify({ data: this.#provider.models.map((id) => ({ id })) }));
         }
         const api = this.#provider.apis.find((each) => each.path.test(path) || each.counter?.path.test(path));
@@ -101,7 +107,10 @@ export class Mock {
             throw invalid(404, `Unknown request URL: ${incoming.method} ${path}.`, null, 'unknown_url');
         }
         const body = await json(incoming);
-        const request = { api, path, body, model: body.model ?? /models\/(.*):/.exec(path)[1], store: this.#store };
+        const request = { api, path, body, model: body.model ?? /models\/(.*):/.exec(path)?.[1], store: this.#store };
+        if (!request.model) { // `provider add` checks the key of some providers with an empty call.
+            throw invalid(400, 'You must provide a model parameter.');
+        }
         if (api.path.test(path)) {
             return this.#answer(request, response);
         }
@@ -111,15 +120,19 @@ export class Mock {
 
     async #answer(request, response) {
         const { api } = request;
-        const rejection = this.#provider.quirks.map((quirk) => quirk.rejects?.(request)).find(Boolean);
+        const { quirks } = this.#provider;
+        const { prompt, limit, streams } = api.read(request);
+        const question = prompt.find(({ kind, text }) => kind === 'user' && RUN_NAME.test(text));
+        const run = this.#runs.get(RUN_NAME.exec(question.text)[0]);
+        const rejection = quirks.map((quirk) => quirk.rejects?.(request)).find(Boolean);
         if (rejection) {
+            run.rejectedAfter.push(run.calls.length);
             throw rejection;
         }
-        const { prompt, limit, streams } = api.read(request);
-        const run = this.#runs.get(RUN_NAME.exec(prompt.find(({ kind }) => kind === 'user').text)[0]);
         const input = inputOf(this.#billed(prompt), this.#provider, run);
-        const answer = answerTo(prompt, run.tokens, limit ?? Infinity);
-        const { whole, stream } = api.write(request, answer, input);
+        const answer = answerTo(prompt, run, limit ?? Infinity);
+        const { whole, stream: plain } = api.write(request, answer, input);
+        const stream = quirks.reduce((parts, quirk) => quirk.restreams?.(parts, whole) ?? parts, plain);
         const call = { ...input, output: 0, isOpen: true, isBroken: false };
         const breaks = run.calls.push(call) === run.breaks;
 

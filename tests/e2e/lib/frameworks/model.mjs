@@ -25,6 +25,7 @@ export const CALL_TOKENS = 20;
 /** The first question of a conversation names the run that pays for it. */
 export const RUN_NAME = /run-\d{4}/;
 
+const PAGE_TOOL = { name: TOOL.name, inputOf: (page) => ({ page }) };
 const TOKEN_BYTES = 4;
 const SIGNATURE_BYTES = 5; // For each token of reasoning, as in Gemini's recorded signatures.
 const ENTRY_TOKENS = 3;
@@ -59,19 +60,19 @@ function digestOf(prompt) {
 
 /**
  * @param {Entry[]} prompt
- * @param {number} tokens The length of a whole answer.
+ * @param {import('./mock.mjs').Script} script
  * @param {number} limit The request's output limit.
  * @returns {Answer}
  */
-export function answerTo(prompt, tokens, limit) {
+export function answerTo(prompt, { tokens, tool = PAGE_TOOL, steps = STEPS }, limit) {
     const output = Math.min(tokens, limit);
     const reasoning = Math.min(tokens * REASONING_SHARE, output);
     const answer = { id: newId(), reasoning, signature: randomBytes(reasoning * SIGNATURE_BYTES).toString('base64'), isCut: output < tokens, output };
-    const hasTool = prompt.some(({ kind, text }) => kind === 'setting' && text.includes(TOOL.name));
+    const hasTool = prompt.some(({ kind, text }) => kind === 'setting' && text.includes(tool.name));
     const step = 1 + prompt.filter(({ kind }) => kind === 'result').length;
     let textTokens = output - reasoning;
-    if (hasTool && step < STEPS && !answer.isCut) {
-        answer.call = { id: `call_${newId()}`, name: TOOL.name, input: { page: step } };
+    if (hasTool && step < steps && !answer.isCut) {
+        answer.call = { id: `call_${newId()}`, name: tool.name, input: tool.inputOf(step) };
         textTokens -= CALL_TOKENS;
     }
     return { ...answer, text: prose(textTokens, `Answer ${digestOf(prompt)}. `).slice(0, textTokens * TOKEN_BYTES) };
