@@ -267,7 +267,9 @@ bool edge_openai_event(const struct edge_call *call, struct edge_meter *meter, c
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *choices = yyjson_obj_get(root, "choices");
     const bool only_usage = yyjson_arr_size(choices) == 0 && is_report(root);
-    const bool hidden = only_usage && call->dialect->usage_on_request && !call->wants_usage;
+    /* In an API without choices, such as embeddings, the usage stands beside the result. */
+    const bool hidden = only_usage && !call->wants_usage &&
+                        (yyjson_is_arr(choices) || call->dialect->usage_on_request);
     if (meter->chunks != NULL && !only_usage)
         edge_chunks_correct(meter->chunks, root, choices);
     else if (meter->chunks != NULL && !hidden && !yyjson_is_arr(choices))
