@@ -258,17 +258,15 @@ test("F114 import litellm charges an open model at Bedrock its region's price, i
     assert.deepEqual(relay.paths, Array(2).fill('/openai/v1/chat/completions'));
 });
 
-test('F114 import litellm does not drop budget_limits silently', async (t) => {
+test('F114 import litellm imports a key or team with budget_limits, and warns that they are lost', async (t) => {
     const dir = temporary(t), file = join(dir, 'dump.json');
     const windows = [{ budget_duration: '24h', max_budget: 10, reset_at: '2027-01-16T00:00:00+00:00' }];
     const key = (name, digit, limits) => ({ token: digit.repeat(64), key_alias: name, spend: 0, max_budget: null, models: [], expires: null, blocked: null, budget_limits: limits });
     writeFileSync(file, JSON.stringify([key('listed', 'a', windows), key('as-text', 'b', JSON.stringify(windows)), key('empty', 'c', []), key('null', 'd', null),
         { team_id: 't-1', team_alias: 'crew', members_with_roles: [], spend: 0, max_budget: null, models: [], blocked: false, budget_limits: windows }]));
-    const named = async (verdict, ...args) => {
-        const { json, stderr } = await run('env', ['-i', `HOLDFAST_CTL_CONF=${dir}/none`, program('holdfastctl'), 'import', 'litellm', '--json', file, ...args], { check: false });
-        assert.ok(json?.rows, stderr);
-        return json.rows.filter((row) => row.verdict === verdict && /budget_limits/.test(row.detail)).map((row) => row.name).sort();
-    };
-    assert.deepEqual(await named('refuse'), ['as-text', 'crew', 'listed']);
-    assert.deepEqual(await named('looser', '--without', 'budget_limits'), ['as-text', 'crew', 'listed']);
+    const { json } = await run('env', ['-i', `HOLDFAST_CTL_CONF=${dir}/none`, program('holdfastctl'), 'import', 'litellm', '--json', file]);
+    const named = (verdict, detail) => json.rows.filter((row) => row.verdict === verdict && detail.test(row.detail)).map((row) => row.name).sort();
+    assert.equal(json.counts.refuse, 0);
+    assert.deepEqual(named('add', /^/), ['as-text', 'crew', 'empty', 'foreign.key', 'listed', 'null']);
+    assert.deepEqual(named('looser', /budget_limits are not imported/), ['as-text', 'crew', 'listed']);
 });

@@ -19,7 +19,7 @@
     X(same)   /* No change is needed. Such items are counted, but not listed. */                   \
     X(note)   /* The item is imported, but works differently in Holdfast. */                       \
     X(skip)   /* The item is left out: Holdfast has no equivalent. No restriction is lost. */      \
-    X(looser) /* A restriction is lost, and the user has waived it with --without. */              \
+    X(looser) /* A restriction is lost: the user has waived it, or it needs no waiver. */          \
     X(refuse) /* The item is not imported, and the user must decide what to do. */
 
 #define X(name) PLAN_##name,

@@ -85,29 +85,27 @@ static void check_members(struct check *k)
 {
     static const struct {
         const char *name, *why; /* why NULL: it restricts nothing */
-    } members[] = {
-        {"guardrails", "guardrails are not imported: see 'holdfastctl guardrail put'"},
-        {"policies", "guardrails are not imported: see 'holdfastctl guardrail put'"},
-        {"model_rpm_limit", "it is not imported: see 'holdfastctl limit put --models'"},
-        {"model_tpm_limit", "it is not imported: see 'holdfastctl limit put --models'"},
-        {"budget_limits", "its further budgets are not imported: see 'holdfastctl budget put'"},
-        {"enforced_params", "Holdfast has no such check"},
-        {"allowed_tools", "Holdfast has no such check"},
-        {"max_iterations", "Holdfast has no such check"},
-        {"agent_id", "LiteLLM's agents are not imported, so their limits are lost"},
-        {"allowed_model_region", "Holdfast chooses no target by its region"},
-        {"project_id", "Holdfast has no projects, so their budgets and models are lost"},
-        {"team_member_budget_id", "imported keys belong to no member, so it binds none"},
-        {"aliases", NULL},
-        {"model_aliases", NULL},
-        {"model_id", NULL},
-        {"default_model", NULL},
-        {"access_group_ids", NULL},
-        {"router_settings", NULL},
-        {"auto_rotate", NULL},
-        {"temp_budget_increase", NULL},
-        {"logging", NULL},
-        {"callback_settings", NULL}};
+    } members[] = {{"guardrails", "guardrails are not imported: see 'holdfastctl guardrail put'"},
+                   {"policies", "guardrails are not imported: see 'holdfastctl guardrail put'"},
+                   {"model_rpm_limit", "it is not imported: see 'holdfastctl limit put --models'"},
+                   {"model_tpm_limit", "it is not imported: see 'holdfastctl limit put --models'"},
+                   {"enforced_params", "Holdfast has no such check"},
+                   {"allowed_tools", "Holdfast has no such check"},
+                   {"max_iterations", "Holdfast has no such check"},
+                   {"agent_id", "LiteLLM's agents are not imported, so their limits are lost"},
+                   {"allowed_model_region", "Holdfast chooses no target by its region"},
+                   {"project_id", "Holdfast has no projects, so their budgets and models are lost"},
+                   {"team_member_budget_id", "imported keys belong to no member, so it binds none"},
+                   {"aliases", NULL},
+                   {"model_aliases", NULL},
+                   {"model_id", NULL},
+                   {"default_model", NULL},
+                   {"access_group_ids", NULL},
+                   {"router_settings", NULL},
+                   {"auto_rotate", NULL},
+                   {"temp_budget_increase", NULL},
+                   {"logging", NULL},
+                   {"callback_settings", NULL}};
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
         const char *name = members[i].name;
         yyjson_mut_val *v = yyjson_mut_obj_get(k->row->all, name);
@@ -119,6 +117,16 @@ static void check_members(struct check *k)
         else
             plan_tell(k->p, rules_subject(k->d, k->row), PLAN_skip, "no counterpart: %s", name);
     }
+}
+
+/* Released versions import such a key or team, so the loss is a warning and needs no waiver. */
+static void check_budget_limits(struct check *k)
+{
+    if (tree_says(yyjson_mut_obj_get(k->row->all, "budget_limits")) ||
+        tree_says(yyjson_mut_obj_get(k->row->metadata, "budget_limits")))
+        plan_tell(k->p, rules_subject(k->d, k->row), PLAN_looser,
+                  "warning: the budgets in budget_limits are not imported, so they limit nothing. "
+                  "Add each one with 'holdfastctl budget put'");
 }
 
 static void check_model_budgets(struct check *k)
@@ -165,6 +173,7 @@ bool rules_check(struct plan *p, const struct dump *d, const struct dump_row *ro
     }
     (void)named(&k, DUMP_BUDGET, row->budget, "budget_id");
     check_members(&k);
+    check_budget_limits(&k);
     check_model_budgets(&k);
     if (row->table != DUMP_USER &&
         restricts(&k, named(&k, DUMP_ORGANIZATION, row->organization, "organization"),
