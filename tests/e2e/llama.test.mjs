@@ -196,8 +196,9 @@ for (const model of Object.keys(MODELS)) {
 const OLLAMA_PRICE = { input: 200, output: 600 }; // nano-dollars a token
 const LOCAL_PRICE = ['--local-price', '0.20,0.60'];
 // `adds`: the server is added after setup. `prices`: setup prices its models.
+// `pricesLater`: that price also covers the models that are pulled later.
 const WAYS_IN = {
-    'setup --local-url': { flags: (url) => ['--local-url', url, ...LOCAL_PRICE], prices: true },
+    'setup --local-url': { flags: (url) => ['--local-url', url, ...LOCAL_PRICE], prices: true, pricesLater: true },
     'setup --provider ollama': { flags: (url) => ['--provider', 'ollama', '--base-url', url, ...LOCAL_PRICE], prices: true },
     'setup --provider other': { flags: (url) => ['--provider', 'other', '--base-url', url] },
     'provider add': { flags: () => ['--provider', 'none'], adds: true },
@@ -267,7 +268,7 @@ test('Ollama on a random port', { skip: skipWithoutOllama }, async (t) => {
                 assert.match((await clients.openai.models.list()).data[0].id, /^reciter/);
             });
             await sub.test('a cancelled call frees the server', () => aCancelledCallFreesTheServer(clients, ollama.url));
-            if (wayIn.prices) {
+            if (wayIn.pricesLater) {
                 await sub.test('a model that is pulled later is served', async () => {
                     await ollama.create(`shy${n}`);
                     assert.equal(await ask(clients, { api: APIS.chat, model: `shy${n}`, prompt: 'hi', bound: BOUND }), recited(BOUND));

@@ -132,3 +132,14 @@ test("setup keeps Ollama's names without :latest local, although OpenAI gets all
     const { provider, price_row: row } = routes.find(({ model }) => model === 'llama3.2').targets[0];
     assert.deepEqual([provider, row], ['local', 'llama3.2:latest']);
 });
+
+test('setup --provider ollama gives no price to a cloud model that the server did not list', async (t) => {
+    const own = new Machine(t, mock, {});
+    await own.setup(...FREE_PORTS, '--provider', 'ollama', '--base-url', urlOf('ollama'));
+    await own.run();
+    for (const model of ['gpt-oss:120b-cloud', 'glm-5:cloud']) {
+        const answer = await own.call(model);
+        assert.deepEqual([answer.status, (await answer.json()).error?.code], [400, 'model_unpriced'], model);
+    }
+    assert.equal((await own.call('llama3.2')).status, 200);
+});

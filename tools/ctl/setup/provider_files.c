@@ -102,14 +102,6 @@ static void add_local_models(struct sections *all, const struct providers *p, co
         add_untagged_route(all, p->model[i], provider);
 }
 
-/* The models that the server gets after setup have no price rows of their own. */
-static void set_local_price(struct section *any)
-{
-    section_comment(any, "all of them have one price, and one name in reports");
-    section_comment(any, "delete this price before the route goes to a paid provider");
-    section_set(any, "price_model", PROVIDER_LOCAL_ROW);
-}
-
 static void add_routes(struct sections *all, const struct providers *p)
 {
     enum provider_id rest = PROVIDER_ANTHROPIC;
@@ -123,8 +115,11 @@ static void add_routes(struct sections *all, const struct providers *p)
     if (p->one[PROVIDER_ANTHROPIC].used && (rest != PROVIDER_ANTHROPIC || p->shares))
         (void)add_route(all, "claude-*", "anthropic");
     struct section *any = add_route(all, "*", provider_facts[rest].preset->name);
-    if (rest == PROVIDER_LOCAL)
-        set_local_price(any);
+    if (rest != PROVIDER_LOCAL)
+        return;
+    section_comment(any, "all of them have one price, and one name in reports");
+    section_comment(any, "delete this price before the route goes to a paid provider");
+    section_set(any, "price_model", PROVIDER_LOCAL_ROW);
 }
 
 /* It gets the routes that `provider add` gives to a first provider. */
@@ -149,9 +144,8 @@ static void add_preset(struct sections *all, const struct providers *p)
         const struct proto_str model = proto_plain_item(&models, " ");
         (void)add_route(all, disk_format("%.*s", (int)model.n, model.p).text, name);
     }
-    struct section *any = add_route(all, "*", name);
-    if (p->preset->self_hosted && !provider_is_ollama_cloud(p->of_preset.url, ""))
-        set_local_price(any);
+    /* This route has no local price, because Ollama also serves cloud models, which are billed. */
+    (void)add_route(all, "*", name);
 }
 
 /* Prints the sections below a comment, and closes them. */
