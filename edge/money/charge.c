@@ -103,7 +103,9 @@ int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *
 /* Returns the part of the estimated input that is charged as a cache read. Later rounds have none. */
 static int64_t cached_input(const struct edge_try *t, const struct edge_answer *a, int64_t input)
 {
-    const int64_t cached = edge_broken_cached(t, a);
+    int64_t cached = edge_broken_cached(t, a);
+    if (t->count.tokens > 0)
+        cached = MIN(cached, t->count.tokens);
     return MIN(cached, MIN(input, t->bound->round_input));
 }
 

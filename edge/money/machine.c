@@ -291,6 +291,9 @@ static enum edge_money_state on_cleared(struct step *s)
     struct edge_money *m = s->m;
     if (m->held.grant.excess == EDGE_EXCESS_DOWNGRADED)
         return act(s, EDGE_DO_release, EDGE_IS_replacing);
+    const struct edge_remedy lower = edge_remedy_granted(s->t, &m->held.grant);
+    if (lower.kind == EDGE_REMEDY_count) /* A guardrail has made the request worth a count. */
+        m->bound.for_count = true;
     if (m->bound.for_count) {
         edge_counts_begin(&m->counts, s->t);
         return act(s, EDGE_DO_count, EDGE_IS_counting);
@@ -299,7 +302,6 @@ static enum edge_money_state on_cleared(struct step *s)
         m->bound.raise.is_due = true;
         return act(s, EDGE_DO_lower, EDGE_IS_lowering);
     }
-    const struct edge_remedy lower = edge_remedy_granted(s->t, &m->held.grant);
     if (lower.kind != EDGE_REMEDY_lower_bound)
         return forward(s);
     edge_remedy_take(&m->constraints, lower);
