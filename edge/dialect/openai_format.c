@@ -280,10 +280,15 @@ static yyjson_mut_val *new_error(yyjson_mut_doc *doc, yyjson_val *object)
 {
     yyjson_mut_val *error = yyjson_mut_obj(doc);
     yyjson_val *type = yyjson_obj_get(object, "type"), *code = yyjson_obj_get(object, "code");
-    if (!yyjson_is_str(type) && edge_json_text(object, "message").n > 0)
-        type = yyjson_obj_get(object, "error"); /* It is a title, such as "Bad Request". */
+    yyjson_val *replaced = yyjson_obj_get(object, "error");
+    /* Beside a message, it is a title such as "Bad Request". Otherwise, it is the message. */
+    const bool is_title = yyjson_is_str(replaced) && edge_json_text(object, "message").n > 0;
+    if (is_title && !yyjson_is_str(type))
+        type = replaced;
     if (yyjson_is_str(type))
         put(doc, error, "type", yyjson_val_mut_copy(doc, type));
+    if (yyjson_is_arr(replaced) || (is_title && type != replaced))
+        put(doc, error, "details", yyjson_val_mut_copy(doc, replaced));
     put(doc, error, "param", yyjson_val_mut_copy(doc, yyjson_obj_get(object, "param")));
     if (edge_json_scalar(code).n > 0)
         put(doc, error, "code", yyjson_val_mut_copy(doc, code));

@@ -190,7 +190,7 @@ static struct edge_context *context(void)
 
 static const struct edge_route *route_of(unsigned kind)
 {
-    static const char *const kinds[] = {"other", "bedrock", "openrouter", "azure"};
+    static const char *const kinds[] = {"other", "bedrock", "openrouter", "azure", "gemini"};
     static struct edge_provider provider;
     static struct edge_provider_metrics provider_metrics;
     static struct edge_route_metrics metrics;

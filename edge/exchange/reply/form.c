@@ -93,6 +93,13 @@ static void correct_error(struct edge_exchange *x)
     base_buf_close(&r->answer);
     r->answer = error;
     (void)snprintf(r->content_type, sizeof r->content_type, "application/json");
+    /* The correction has decoded the provider's escapes, which may have hidden the key. */
+    const struct proto_str text = edge_buf_str(&r->answer);
+    if (edge_provider_key_in(x->request.route->provider, text.p, text.n)) {
+        exchange_fail(x, 502, "provider_error", "provider_answer_withheld",
+                      "The provider's error is withheld: it contains the gateway's own API key.");
+        x->finish = FINISH_ERROR;
+    }
 }
 
 /* ---- responses ---- */
