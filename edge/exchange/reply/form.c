@@ -182,5 +182,7 @@ bool exchange_give_form(struct edge_exchange *x)
     }
     if (r->mode == RELAY_ERROR)
         correct_error(x);
+    if (r->mode == RELAY_STREAM) /* Its events have waited for a retry that did not take place. */
+        (void)snprintf(r->content_type, sizeof r->content_type, EXCHANGE_STREAM_TYPE);
     return r->mode == RELAY_ANSWER && needs_events(&x->request.call) && write_events(x);
 }
