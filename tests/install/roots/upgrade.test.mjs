@@ -11,7 +11,7 @@ import { until } from '../../e2e/lib/wait.mjs';
 import { Holdfast } from '../lib/use.mjs';
 import { INSTALL, PATIENT, boot, withSystemd } from './systemd.mjs';
 
-const MOCK_PORT = '8098';
+const BILL = '/srv/bill.jsonl';
 const BALANCER = 'http://127.0.0.1:8000/v1';
 const SLOW = { deadlineMs: 600e3, everyMs: 200 };
 const UPGRADE = 'dpkg -i /srv/next.deb 2>&1';
@@ -37,7 +37,7 @@ const pids = async (machine) => [await pidOf(machine, 'ledger'), await pidOf(mac
 async function install(t, release, name, packages) {
     const machine = await boot(await withSystemd(t, release, name, packages)), holdfast = new Holdfast(machine);
     await machine.sh(`${INSTALL} /srv/holdfast.deb && ${MAKE_NEXT}`, SLOW);
-    await holdfast.startMock('--port', MOCK_PORT);
+    await holdfast.startMock('--port', '8098', '--bill', BILL);
     return holdfast;
 }
 
@@ -60,11 +60,9 @@ async function connect(t, machines) {
 
 /** Returns what all mock providers have billed, and what the ledger has charged, in nano-dollars. */
 async function totals(all) {
-    let bill = 0;
-    for (const { machine: { network: [nsenter, ...into] } } of all) {
-        bill += (await run(nsenter, [...into, 'curl', '-fsS', '--noproxy', '*', `http://127.0.0.1:${MOCK_PORT}/mock/stats`])).json.cost_nanos;
-    }
-    return { bill, charge: await all[0].spent() };
+    const charge = await all[0].spent();
+    const lines = all.flatMap(({ machine }) => readFileSync(machine.path(BILL), 'utf8').split('\n')).filter(Boolean);
+    return { charge, bill: lines.reduce((sum, line) => sum + JSON.parse(line).cost_nanos, 0) };
 }
 
 /** Runs the steps under the load of load.mjs, from the first machine. A new stream begins before each step. */
