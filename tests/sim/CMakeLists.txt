@@ -106,7 +106,7 @@ add_test(NAME sim.money_excuses_text_before_late_head COMMAND money-sim --seed 8
 add_test(NAME sim.money_keeps_raise_that_nearly_fits COMMAND money-sim --strict --seed 8070490)
 add_test(NAME sim.money_holds_short_input_by_bytes COMMAND money-sim --seed 9221963)
 add_test(NAME sim.money_counts_a_grown_request COMMAND money-sim --seed 13037872)
-add_test(NAME sim.money_discounts_only_the_counted_round COMMAND money-sim --seed 13054680)
+add_test(NAME sim.money_holds_longest_answer_after_ignored_bound COMMAND money-sim --seed 13179292)
 add_test(NAME sim.money_counts_before_cutting_fast_stream COMMAND money-sim --seed 9241704)
 add_test(NAME sim.money_holds_bytes_after_abandoned_count COMMAND money-sim --strict --seed 9421168)
 

@@ -337,7 +337,10 @@ static void check_wait(const struct call *c)
     if (c->result.code == PROTO_CREDIT_IN_FLIGHT)
         left = c->result.body.short_of.available;
     int64_t output = least_output(c->client);
-    if (world.bound_was_ignored) /* Later calls also hold an allowance beyond their bound. */
+    /* Later calls also hold an allowance beyond their bound, which may alone be the model's most. */
+    if (world.bound_was_ignored && c->money.bound.most_output >= world.model_output)
+        output = world.model_output;
+    else if (world.bound_was_ignored)
         output += c->money.bound.most_output - c->money.bound.max_output;
     const int64_t needed = with_fee(input_with_margin(c) + output * world.output_price);
     if (needed + ROUNDING_NANOS <= left)

@@ -260,8 +260,10 @@ static struct edge_event count(struct call *c)
                    (long long)provider_count(&c->work));
     world.figures[FIGURE_counted]++;
     const struct edge_token_counter *counter = edge_counter_of(&c->request, route_of(c));
-    return (struct edge_event){.kind = EDGE_ON_counted,
-                               .counted_tokens = edge_counter_read(counter, proto_str_of(text))};
+    int64_t tokens = edge_counter_read(counter, proto_str_of(text));
+    if (c->client->searches > 0) /* edge_counter_write adds these. */
+        tokens += EDGE_COUNT_SEARCH_TOKENS;
+    return (struct edge_event){.kind = EDGE_ON_counted, .counted_tokens = tokens};
 }
 
 static void report_count(struct call *c)
