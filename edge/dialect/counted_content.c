@@ -3,6 +3,7 @@
 
 #include "edge/dialect/data.h"
 #include "edge/dialect/gemini.h"
+#include "edge/dialect/interactions.h"
 #include "proto/text/each.h"
 
 #include <stdlib.h>
@@ -60,16 +61,20 @@ static bool put_input_file(struct writer *w, yyjson_val *file)
            edge_buf_put(w->out, "}");
 }
 
-static bool put_inline_data(struct writer *w, struct proto_str url)
+static bool put_inline_data(struct writer *w, struct proto_str type, struct proto_str data)
+{
+    return begin_part(w, "{\"inlineData\":{\"mimeType\":\"") &&
+           edge_json_escape(w->out, type) == 0 && edge_buf_put(w->out, "\",\"data\":\"") &&
+           edge_json_escape(w->out, data) == 0 && edge_buf_put(w->out, "\"}}");
+}
+
+static bool put_data_url(struct writer *w, struct proto_str url)
 {
     const struct proto_str data = edge_data_url(url);
     if (data.n == 0)
         return false;
     const char *type = url.p + strlen("data:");
-    return begin_part(w, "{\"inlineData\":{\"mimeType\":\"") &&
-           edge_json_escape(w->out, (struct proto_str){type, (uint32_t)strcspn(type, ";,")}) == 0 &&
-           edge_buf_put(w->out, "\",\"data\":\"") && edge_json_escape(w->out, data) == 0 &&
-           edge_buf_put(w->out, "\"}}");
+    return put_inline_data(w, (struct proto_str){type, (uint32_t)strcspn(type, ";,")}, data);
 }
 
 /* An image keeps its allowance. Only Gemini takes another kind of file in its place. */
@@ -80,7 +85,7 @@ static bool put_image_url(struct writer *w, yyjson_val *url)
         url = yyjson_obj_get(url, "url");
     if (edge_json_begins(url, images))
         return true;
-    return w->for_gemini && put_inline_data(w, edge_json_str(url));
+    return w->for_gemini && put_data_url(w, edge_json_str(url));
 }
 
 /* This must find every inline file that chat.c and responses.c find. */
@@ -89,7 +94,7 @@ static bool put_part(struct writer *w, yyjson_val *part)
     if (edge_json_is(part, "input_file"))
         return begin_part(w, "") && put_json(w->out, part, 0);
     if (edge_json_is(part, "file") && w->for_gemini)
-        return put_inline_data(w, edge_json_text(yyjson_obj_get(part, "file"), "file_data"));
+        return put_data_url(w, edge_json_text(yyjson_obj_get(part, "file"), "file_data"));
     if (edge_json_is(part, "file"))
         return put_input_file(w, yyjson_obj_get(part, "file"));
     if (edge_json_given(yyjson_obj_get(part, "image_url")))
@@ -149,6 +154,33 @@ static bool put_response(struct writer *w, yyjson_val *root)
     return put_text(w, edge_json_text(root, "input"));
 }
 
+/* Adds an item or a list of them. It must find every file that interactions_input.c finds. The text
+ * of a tool's result is left out, because the model may read it with JSON's escapes. */
+static bool put_steps(struct writer *w, yyjson_val *value, bool in_result)
+{
+    JSON_EACH_ITEM (item, value) {
+        if (!put_steps(w, item, in_result))
+            return false;
+    }
+    if (!yyjson_is_obj(value))
+        return true;
+    if (edge_interaction_needs_count(value) &&
+        !put_inline_data(w, edge_json_text(value, "mime_type"), edge_json_text(value, "data")))
+        return false;
+    if (!in_result && edge_json_is(value, "text") && !put_text(w, edge_json_text(value, "text")))
+        return false;
+    return put_steps(w, yyjson_obj_get(value, "content"), in_result) &&
+           put_steps(w, yyjson_obj_get(value, "summary"), in_result) &&
+           put_steps(w, edge_interaction_result_content(value), true);
+}
+
+static bool put_interaction(struct writer *w, yyjson_val *root)
+{
+    return put_text(w, edge_json_text(root, "system_instruction")) &&
+           put_text(w, edge_json_text(root, "input")) &&
+           put_steps(w, yyjson_obj_get(root, "input"), false);
+}
+
 /* ---- tools ---- */
 
 static bool is_chat_function(yyjson_val *tool)
@@ -204,16 +236,33 @@ bool edge_counted_input_write(struct proto_str body, bool is_chat, struct base_b
     return ok && w.parts > 0;
 }
 
+/* `put` adds the parts of the request. */
+static bool write_contents(struct writer *w, struct proto_str body,
+                           bool (*put)(struct writer *w, yyjson_val *root))
+{
+    yyjson_doc *doc = edge_json_parse(body.p, body.n);
+    const bool ok = edge_buf_put(w->out, "\"contents\":[{\"role\":\"user\",\"parts\":[") &&
+                    put(w, yyjson_doc_get_root(doc)) && edge_buf_put(w->out, "]}]");
+    yyjson_doc_free(doc);
+    return ok && w->parts > 0;
+}
+
 bool edge_counted_contents_write(struct proto_str chat, struct base_buf *out,
                                  int64_t *counted_bytes)
 {
     struct writer w = {.for_gemini = true, .out = out};
-    yyjson_doc *doc = edge_json_parse(chat.p, chat.n);
-    const bool ok = edge_buf_put(out, "\"contents\":[{\"role\":\"user\",\"parts\":[") &&
-                    put_chat(&w, yyjson_doc_get_root(doc)) && edge_buf_put(out, "]}]");
-    yyjson_doc_free(doc);
+    const bool ok = write_contents(&w, chat, put_chat);
     *counted_bytes = w.counted_bytes;
-    return ok && w.parts > 0;
+    return ok;
+}
+
+bool edge_counted_interaction_write(struct proto_str body, struct base_buf *out,
+                                    int64_t *counted_bytes)
+{
+    struct writer w = {.for_gemini = true, .out = out};
+    const bool ok = write_contents(&w, body, put_interaction);
+    *counted_bytes = w.counted_bytes;
+    return ok;
 }
 
 /* ---- embeddings ---- */
@@ -256,10 +305,7 @@ static bool put_embeddings(struct writer *w, yyjson_val *root)
 bool edge_counted_embeddings_write(struct proto_str body, struct base_buf *out, int64_t *texts)
 {
     struct writer w = {.for_gemini = true, .out = out};
-    yyjson_doc *doc = edge_json_parse(body.p, body.n);
-    const bool ok = edge_buf_put(out, "\"contents\":[{\"role\":\"user\",\"parts\":[") &&
-                    put_embeddings(&w, yyjson_doc_get_root(doc)) && edge_buf_put(out, "]}]");
-    yyjson_doc_free(doc);
+    const bool ok = write_contents(&w, body, put_embeddings);
     *texts = w.parts;
-    return ok && w.parts > 0;
+    return ok;
 }

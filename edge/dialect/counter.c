@@ -4,7 +4,6 @@
 #include "edge/dialect/counted_content.h"
 #include "edge/dialect/embeddings.h"
 #include "edge/dialect/gemini.h"
-#include "edge/dialect/interactions.h"
 #include "edge/dialect/prefix.h"
 #include "edge/target/path.h"
 #include "proto/text/each.h"
@@ -291,7 +290,7 @@ static bool put_content(const struct edge_token_counter *counter, const struct e
                         struct proto_str body, struct base_buf *out, int64_t *counted_bytes)
 {
     if (call->dialect->schema == EDGE_SCHEMA_INTERACTIONS)
-        return edge_interaction_write_count(body, out, counted_bytes);
+        return edge_counted_interaction_write(body, out, counted_bytes);
     if (counter == &gemini_content)
         return edge_counted_contents_write(body, out, counted_bytes);
     /* A response that names stored ids is never translated, and any other body is a chat. */

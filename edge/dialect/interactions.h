@@ -30,12 +30,6 @@ yyjson_val *edge_interaction_result_content(yyjson_val *item);
 /* Returns whether the item is an inline file whose size does not bound its tokens. */
 bool edge_interaction_needs_count(yyjson_val *item);
 
-/* ---- interactions_count.c ---- */
-
-/* Adds the field `contents` of countTokens, with such files and the text of the messages. Sets
- * *text_bytes to the size of that text. Returns false if there is neither, or memory runs out. */
-bool edge_interaction_write_count(struct proto_str body, struct base_buf *out, int64_t *text_bytes);
-
 /* ---- interactions_answer.c: the callbacks `event`, `answer` and `cut` of the dialects ---- */
 
 bool edge_interaction_event(const struct edge_call *call, struct edge_meter *meter,

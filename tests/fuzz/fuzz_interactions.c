@@ -5,6 +5,7 @@
  *   a response   It is metered as a whole, and as one event for each line. No count is negative or
  *                lost, and each id that would be signed is a whole string.
  */
+#include "edge/dialect/counted_content.h"
 #include "edge/dialect/ids.h"
 #include "edge/dialect/interactions.h"
 #include "proto/text/str.h"
@@ -52,7 +53,7 @@ static void check_counted(const struct edge_call *call)
     const struct proto_str body = {call->body, (uint32_t)call->body_len};
     struct base_buf out = {0};
     int64_t text_bytes;
-    if (edge_buf_put(&out, "{") && edge_interaction_write_count(body, &out, &text_bytes) &&
+    if (edge_buf_put(&out, "{") && edge_counted_interaction_write(body, &out, &text_bytes) &&
         edge_buf_put(&out, "}")) {
         yyjson_doc *doc = edge_json_parse(base_buf_at(&out), base_buf_len(&out));
         FUZZ_HOLDS(doc != NULL);
