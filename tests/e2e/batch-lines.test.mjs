@@ -122,7 +122,7 @@ test('F112_a_line_keeps_its_own_limit_where_a_call_gets_a_lower_one', async () =
     const body = chat('plain', { max_tokens: 50_000 });
     await assert.rejects(upload(client, body), { status: 402, code: 'request_exceeds_budget' });
     await call(client, body);
-    assert.ok(received.max_tokens > 29_000 && received.max_tokens < 30_000, `${received.max_tokens} tokens`);
+    assert.ok(received.max_tokens > 19_000 && received.max_tokens < 20_000, `${received.max_tokens} tokens`);
 });
 
 test('of_two_providers_with_one_name_a_batch_uses_the_one_that_calls_use', async () => {

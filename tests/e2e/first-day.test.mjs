@@ -31,7 +31,7 @@ test('F67_common_mistakes_are_told_the_next_step', async (t) => {
     const m = new Machine(t, await startMock(t));
     await m.setup(...FREE_PORTS);
     const ctl = (...args) => attempt(m, 'holdfastctl', ...args).then(({ stdout, stderr }) => stdout + stderr);
-    for (const [words, advice] of [['reload', /systemctl reload holdfast-edge/], ['restore', /holdfast-ledger restore/],
+    for (const [words, advice] of [['reload', /systemctl reload holdfast-edge/], ['restore', /holdfastctl setup --restore DIR/],
         ['provider add', /NAME is missing/], ['status --dir x', /--config/], ['spend', /'usage' adds up/],
         ['invite bob@example.com', /member invite ADDRESS/], ['invite lst', /holdfastctl invite list/],
         ['budgets', /holdfastctl budget list\n/], ['keys --all', /holdfastctl key list --all\n/], ['reconcile', /--connect openai[^]*--fetch/]]) {
