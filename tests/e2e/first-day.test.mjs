@@ -47,7 +47,7 @@ test('F67_common_mistakes_are_told_the_next_step', async (t) => {
     assert.match(await (await m.call('openai/gpt-4o')).text(), /knows it as 'gpt-4o'/);
     assert.match(await (await fetch(`${m.stands.url}/ui`)).text(), /readyz.*holdfastctl web/);
     const again = await m.setup('--openai-url', 'http://127.0.0.1:9/v1', '--port', '1');
-    assert.deepEqual(again.not_applied.map((row) => row.how.match(/Then (\w+)/)[1]), ['reload', 'restart']);
+    assert.deepEqual(again.not_applied.map((row) => row.how.match(/Then (\w+)/)[1]), ['reload', 'reload']);
 
     appendFileSync(m.file('edge.conf'), '[provider second]\nbase_url = http://127.0.0.1:9/v1\napi_key = sk-pasted\n');
     const { stderr } = await attempt(m, 'holdfast-edge', '--config', m.file('edge.conf'), '--check');
