@@ -352,8 +352,9 @@ static const struct args_command *find_command(const struct args *a, const char 
 static int read_command(struct args *a)
 {
     for (const char *word; a->command->commands && (word = *a->rest) && word[0] != '-'; a->rest++) {
-        if (strcmp(word, "help") == 0 || (a->help && strcmp(word, "all") == 0)) {
-            a->help_all = strcmp(word, "all") == 0;
+        const bool wants_all = a->help && strcmp(word, "all") == 0 && !command_called(a, word);
+        if (strcmp(word, "help") == 0 || wants_all) {
+            a->help_all = wants_all;
             a->help = true;
             continue;
         }

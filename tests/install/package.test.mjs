@@ -22,6 +22,7 @@ const text = (...path) => readFileSync(join(...path), 'utf8');
 /** [{words, options}] of a command and all below it, as --help shows them. */
 async function commandsOf(path, words = []) {
     const { stdout } = await run(path, path.endsWith('/holdfastctl') ? ['help', 'all', ...words] : [...words, '--help']);
+    assert.ok(stdout.split('\n')[0].includes(words.join(' ')), `the help of '${words.join(' ')}' is that of another command`);
     const all = [{ words, options: [...stdout.split('\nexit status:')[0].matchAll(/^ {2}(--[a-z0-9-]+)/gm)].map(([, name]) => name), runs: !/^usage: .* COMMAND[^]*\ncommands:/.test(stdout) }];
     for (const [, name] of (/^commands:\n(.*?)^'/ms.exec(stdout)?.[1] ?? '').matchAll(/^ {2}([a-z-]+)/gm)) {
         all.push(...await commandsOf(path, [...words, name]));
