@@ -312,6 +312,7 @@ struct edge_dialect {
     /* OpenTelemetry's conventions call the operation by this name. NULL: the end of `path`. */
     const char *operation;
     enum edge_schema schema;
+    bool embeds;       /* It is OpenAI's API for embeddings. */
     bool translatable; /* A provider that does not speak the API can get its calls in another. */
     /* A request that the edge writes itself must have this header. NULL: it needs none. */
     const char *version_header;

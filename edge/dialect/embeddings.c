@@ -11,7 +11,7 @@ bool edge_call_embeds_text(const struct edge_call *call)
     const struct edge_dialect *api = call->dialect;
     const struct edge_parts *parts = &call->parts;
     const bool embeds_at_gemini = api->action != NULL && api->bound_field == NULL && !api->free;
-    if (api != &edge_dialect_embeddings && !embeds_at_gemini)
+    if (!api->embeds && !embeds_at_gemini)
         return false;
     return parts->windows == 0 && parts->images == 0 && !parts->audio_in;
 }
@@ -36,5 +36,5 @@ static bool read_embeddings(struct edge_call *call, struct edge_error *error)
 
 const struct edge_dialect edge_dialect_embeddings = {
     EDGE_OPENAI,          .path = "/v1/embeddings", .upstream_path = "/embeddings",
-    .name = "embeddings", .read = read_embeddings,  .has_labels = true,
+    .name = "embeddings", .read = read_embeddings,  .has_labels = true, .embeds = true,
 };

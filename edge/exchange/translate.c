@@ -258,7 +258,7 @@ bool exchange_translate_events(struct edge_exchange *x, edge_sse_judge *meter)
 
 bool exchange_translate_answer(struct edge_exchange *x)
 {
-    if (x->upstream == &edge_dialect_embeddings && x->request.route->provider->kind->gemini_apart)
+    if (x->upstream->embeds && x->request.route->provider->kind->gemini_apart)
         return edge_embedding_add_index(&x->reply.answer);
     if (!translates(x))
         return true;

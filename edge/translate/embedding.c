@@ -24,7 +24,7 @@ static bool gemini_takes(yyjson_val *input)
 bool edge_embedding_needs_gemini(const struct edge_call *call, const struct edge_route *route)
 {
     const struct edge_provider *p = route->provider;
-    if (!p->kind->gemini_apart || call->dialect != &edge_dialect_embeddings)
+    if (!p->kind->gemini_apart || !call->dialect->embeds)
         return false;
     if (edge_json_given(edge_gemini_get(call->root, "taskType")))
         return true;
