@@ -379,6 +379,12 @@ static void name_if(struct proto_text *t, bool changed, const char *name)
     proto_text_put(t, name);
 }
 
+/* A secret that is added or removed has a changed key, which is named instead. */
+static bool is_replaced(const char *running, const char *fresh)
+{
+    return running != NULL && fresh != NULL && strcmp(running, fresh) != 0;
+}
+
 bool edge_config_has_same_links(const struct edge_config *running, const struct edge_config *fresh)
 {
     return strcmp(running->web.url, fresh->web.url) == 0;
@@ -420,6 +426,14 @@ bool edge_config_needs_restart(const struct edge_config *running, const struct e
             running->has_secret && fresh->has_secret &&
                 memcmp(&running->providers_key, &fresh->providers_key, sizeof(struct vault)) != 0,
             "the file of [edge] providers_key");
+    name_if(&t, is_replaced(running->otel.server.credential, fresh->otel.server.credential),
+            "the file of [otel] credential_file");
+    name_if(&t, is_replaced(running->otel.server.proxy.password, fresh->otel.server.proxy.password),
+            "the file of [otel] proxy_password_file");
+    name_if(
+        &t,
+        is_replaced(running->billing.server.proxy.password, fresh->billing.server.proxy.password),
+        "the file of [billing] proxy_password_file");
     return t.n > 0;
 }
 

@@ -182,6 +182,22 @@ test('F113 a reload keeps the process if SIGHUP is enough, and SIGHUP never repl
     assert.equal((await call()).status, 200);
 });
 
+test('F113 a reload applies a replaced secret of [otel]', async () => {
+    const credential = join(cluster.dir, 'otel.header'), password = join(cluster.dir, 'otel.password');
+    replace(credential, 'Authorization: Bearer first');
+    replace(password, 'first');
+    configure('workers = 2', `${original}\n[otel]\nendpoint = https://127.0.0.1:${otherPort}\ncredential_file = ${credential}
+proxy = http://edge@127.0.0.1:${otherPort}\nproxy_password_file = ${password}\n`);
+    await handOver();
+    const unchanged = beginReload();
+    assert.equal(await unchanged.status, 0);
+    for (const [file, text] of [[credential, 'Authorization: Bearer second'], [password, 'second']]) {
+        replace(file, text);
+        await handOver();
+    }
+    assert.equal(unchanged.find('taking_over'), undefined);
+});
+
 test('F113 a process that cannot hand over is left to SIGHUP', async () => {
     upgrade();
     const copy = join(cluster.dir, 'copy.conf');
