@@ -89,6 +89,8 @@ enum {
     PROTO_LEVEL_WRITE_AHEAD = 19,   /* a node commits entries to a write-ahead file */
     PROTO_LEVEL_KEY_MAIL = 19,      /* a personal key's owner gets the mails about its budget */
     PROTO_LEVEL_ALL_WANTED = 20,    /* money is ample only if all open holds together are small */
+    PROTO_LEVEL_REPLACEABLE = 20,   /* a team's default or a name's own budget replaces a default */
+    PROTO_LEVEL_SCOPE_ROUTING = 20, /* a model's scope matches routing suffixes as `models` does */
     PROTO_LEVEL_LATEST = 20,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
