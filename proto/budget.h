@@ -49,6 +49,13 @@ static inline bool proto_scope_is_target(unsigned scope)
 {
     return scope == PROTO_SCOPE_model || scope == PROTO_SCOPE_provider;
 }
+/* Returns whether the scope chooses calls by a name that the caller sends, or that its key fixes. */
+static inline bool proto_scope_is_named(unsigned scope)
+{
+    return scope == PROTO_SCOPE_env || scope == PROTO_SCOPE_agent ||
+           scope == PROTO_SCOPE_customer || scope == PROTO_SCOPE_user ||
+           scope == PROTO_SCOPE_session;
+}
 #define X(number, name) PROTO_WINDOW_##name = number,
 enum proto_window { PROTO_WINDOWS(X) PROTO_WINDOW_LAST = 5 };
 #undef X

@@ -366,7 +366,9 @@ PROTO_DECLARE(rebate)
  *     PROTO_PATTERNS_BYTES, with one more byte for each.
  * invited: only for a new budget of the scope member. `subject` is then the number of a pending
  *     invitation, and the budget is for the member that this person will be. Refusal: MEMBER_UNKNOWN.
- * team: only for a default for members. It is for the members of this team; 0: for all.
+ * team: only for a `*` budget of members, or from PROTO_LEVEL_REPLACEABLE on of a named scope
+ *     (proto_scope_is_named). It is for this team's members or keys; 0: for all.
+ * replaceable: only for a `*` budget of a named scope. A narrower budget replaces it.
  * A budget that exists changes in the fields that are `given` (fields.h). */
 #define PROTO_NO_LIMIT INT64_MAX
 #define PROTO_FIELDS_budget_put(F)                                                                 \
@@ -395,7 +397,9 @@ PROTO_DECLARE(rebate)
     F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
     F(BOOL, invited, 0)                                                                            \
     F(LEVEL, team_defaults, PROTO_LEVEL_TEAM_DEFAULTS)                                             \
-    F(U32, team, 0)
+    F(U32, team, 0)                                                                                \
+    F(LEVEL, defaults, PROTO_LEVEL_REPLACEABLE)                                                    \
+    F(BOOL, replaceable, 0)
 PROTO_DECLARE(budget_put)
 #define PROTO_FIELDS_budget_delete(F)                                                              \
     F(U32, budget, 0)                                                                              \

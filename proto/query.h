@@ -328,7 +328,7 @@ PROTO_DECLARE(customer_row)
  * state: see budget_state.h. The fields from refusing_count on sum up the subjects of a `*` budget.
  * refusing_more: the count may be too low. compared_all: no other subject can be the fullest.
  * written_off: the room that write-offs have used up. It is part of neither `spent` nor `left`.
- * team: as in budget_put.
+ * team, replaceable: as in budget_put. replaced_by: the own budget of `name` that replaces this one.
  * binding: in a member's row, another budget on all models that leaves this member less; 0: none.
  * member_team: the team that `member` is in now. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \
@@ -394,7 +394,10 @@ PROTO_DECLARE(customer_row)
     F(I64, binding_left, 0)                                                                        \
     F(I64, binding_reset_us, 0)                                                                    \
     F(BOOL, binding_refuses, 0)                                                                    \
-    F(U32, member_team, 0)
+    F(U32, member_team, 0)                                                                         \
+    F(LEVEL, defaults, PROTO_LEVEL_REPLACEABLE)                                                    \
+    F(BOOL, replaceable, 0)                                                                        \
+    F(U32, replaced_by, 0)
 PROTO_DECLARE(budget_row)
 
 /* bound: to how many of the org, its teams and its keys. */

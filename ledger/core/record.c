@@ -93,7 +93,7 @@ void core_key_budget_index(struct core_key *k, const struct proto_uuid *org, uin
     core_key_org_bytes(k, CORE_TABLE_budget_index, org, head, sizeof head);
     if (name.n > 0)
         key_add(k, name.p, name.n);
-    else if (!wildcard || subject != 0) /* With `*`, it is the team of a default for members. */
+    else if (!wildcard || subject != 0) /* With `*`, it is the budget's team. */
         key_add_u32(k, subject);
 }
 

@@ -535,8 +535,9 @@ struct core_budget {
     uint64_t models_bytes;          /* 0: it counts all models */
     uint8_t models[PROTO_PATTERNS_BYTES]; /* for each pattern a length byte and the text */
     int64_t since_us;                     /* it counts from then on (forecast.h) */
-    uint32_t team;                        /* of a default for one team's members; else 0 */
-    uint8_t pad[4];
+    uint32_t team;                        /* of a `*` budget for one team; else 0 */
+    uint8_t replaceable;                  /* see budget_default.h */
+    uint8_t pad[3];
 };
 
 /* The models that auto_downgrade budgets of the org name, and how many budgets name each; 0: the

@@ -4,16 +4,9 @@
 #include "ledger/core/authority.h"
 #include "ledger/core/state.h"
 
-static bool is_named_by_caller(unsigned scope)
-{
-    return scope == PROTO_SCOPE_env || scope == PROTO_SCOPE_agent ||
-           scope == PROTO_SCOPE_customer || scope == PROTO_SCOPE_user ||
-           scope == PROTO_SCOPE_session;
-}
-
 bool core_sight_hides_refusal(struct core_machine *m, const struct proto_hash *cred, unsigned scope)
 {
-    if (!is_named_by_caller(scope))
+    if (!proto_scope_is_named(scope))
         return false;
     struct core_authority who = core_authority_of(m, cred);
     if (who.role == PROTO_ROLE_key) {
