@@ -17,7 +17,7 @@ enum {
     SYNC_BYTES = 64 << 20, /* after so many the file is synced, so that the last sync is short */
     TRIES = 5,             /* with a new copy each time, when the last one is gone or damaged */
     PROGRESS_MAX = 256,    /* bytes of DIR/seed/progress */
-    USAGE_ROUNDS = 40,     /* with their pauses, they last longer than USAGE_DRAIN_MS */
+    USAGE_ROUNDS = 40,     /* of waiting for a checkpoint, which writes a node's spool */
 };
 
 /* ---- DIR/seed/progress ---- */

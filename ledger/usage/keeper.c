@@ -33,11 +33,11 @@ struct usage_keeper {
     _Atomic uint64_t stored, gaps, gaps_end; /* copies of the store's figures */
     bool called;                   /* to drain the spool; guarded by the thread's mutex */
     struct usage_inspector inspector;
-    enum usage_fault fault; /* it and its cause are guarded by the thread's mutex */
+    _Atomic enum usage_fault fault; /* It changes with its cause, under the thread's mutex. */
     struct store_why cause;
     /* of the loop */
-    uint64_t collected, applied, applied_ms, drain_ms;
-    uint64_t next_small_ms; /* No small drain begins before this time. */
+    uint64_t collected, applied, drain_ms;
+    uint64_t due; /* The last drain was requested for the entries up to this one. */
     struct usage_notes notes;
     /* of the thread */
     pthread_mutex_t store_mutex; /* lends the store to usage_keeper_replace */
@@ -173,6 +173,12 @@ static void wake(struct usage_keeper *k, bool to_drain)
     thread_unlock(&k->thread);
 }
 
+static void request_drain(struct usage_keeper *k)
+{
+    k->due = k->applied;
+    wake(k, true);
+}
+
 void usage_keeper_note(struct usage_keeper *k, const struct core_call *call)
 {
     usage_note(&k->notes, call);
@@ -180,11 +186,10 @@ void usage_keeper_note(struct usage_keeper *k, const struct core_call *call)
 
 void usage_keeper_applied(struct usage_keeper *k, struct usage_mark at)
 {
-    if (at.index > k->applied && usage_spool_hand(&k->spool, &k->notes, at) >= USAGE_BATCH_BYTES)
-        wake(k, true);
-    if (at.index > k->applied)
-        k->applied_ms = base_mono_ms();
+    const bool is_new = at.index > k->applied;
     k->applied = at.index;
+    if (is_new && usage_spool_hand(&k->spool, &k->notes, at) >= USAGE_BATCH_BYTES)
+        request_drain(k);
 }
 
 void usage_keeper_skipped(struct usage_keeper *k, struct usage_mark at)
@@ -194,6 +199,7 @@ void usage_keeper_skipped(struct usage_keeper *k, struct usage_mark at)
         return;
     (void)usage_spool_hand(&k->spool, &untold, at);
     k->applied = at.index;
+    request_drain(k); /* The store then shows the gap. */
 }
 
 void usage_keeper_save(struct usage_keeper *k)
@@ -240,28 +246,19 @@ static void close_page(struct usage_page *page)
     free(page->members.of_key);
 }
 
-static bool drain_is_small(const struct usage_keeper *k)
+static bool drain_is_urgent(const struct usage_keeper *k)
 {
-    const int64_t lag = usage_keeper_health(k).lag;
-    return lag > 0 && lag < USAGE_SMALL;
+    /* Only a drain shows that a failing store works again. */
+    if (k->fault == USAGE_FAILING || k->spool.dropping)
+        return true;
+    /* Waiting must neither fill the backlog, nor leave more than a query has time to store. */
+    const int64_t bytes = k->spool.bytes;
+    return bytes >= USAGE_BATCH_BYTES || bytes >= k->config.spool.backlog_bytes / 8;
 }
 
-static bool drain_is_due(struct usage_keeper *k, uint64_t now_ms)
+static bool drain_is_due(const struct usage_keeper *k, uint64_t now_ms)
 {
-    struct store_why why;
-    const uint64_t waited_ms = now_ms - k->drain_ms;
-    if (waited_ms < USAGE_DRAIN_MS)
-        return false;
-    /* Waiting must neither fill the backlog, nor leave more than a query has time to store. */
-    const bool much =
-        k->spool.bytes >= USAGE_BATCH_BYTES || k->spool.bytes >= k->config.spool.backlog_bytes / 8;
-    if (much || waited_ms >= USAGE_STEADY_MS)
-        return true;
-    if (now_ms < k->applied_ms + USAGE_LULL_MS)
-        return false;
-    /* Only a drain shows that a failing store works again. */
-    return now_ms >= k->next_small_ms || !drain_is_small(k) ||
-           usage_keeper_fault(k, &why) == USAGE_FAILING;
+    return now_ms >= k->drain_ms + (drain_is_urgent(k) ? USAGE_EARLY_MS : USAGE_DRAIN_MS);
 }
 
 void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
@@ -278,16 +275,17 @@ void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
     }
     if (drain_is_due(k, now_ms)) {
         k->drain_ms = now_ms;
-        if (drain_is_small(k))
-            k->next_small_ms = now_ms + USAGE_SMALL_MS;
-        wake(k, true);
+        request_drain(k);
     }
 }
 
 struct usage_health usage_keeper_health(const struct usage_keeper *k)
 {
-    const int64_t lag = (int64_t)(k->applied - k->stored); /* after a crash the store is ahead */
-    return (struct usage_health){k->spool.bytes, (int64_t)k->gaps, lag > 0 ? lag : 0, k->gaps_end};
+    const uint64_t stored = k->stored; /* After a crash, the store is ahead. */
+    int64_t lag = 0;
+    if (stored < k->applied && (stored < k->due || drain_is_urgent(k)))
+        lag = (int64_t)(k->applied - stored);
+    return (struct usage_health){k->spool.bytes, (int64_t)k->gaps, lag, k->gaps_end};
 }
 
 enum usage_fault usage_keeper_fault(struct usage_keeper *k, struct store_why *why)
@@ -327,7 +325,9 @@ struct usage_keeper *usage_keeper_start(const struct usage_keeper_config *config
     k->store_mutex = (pthread_mutex_t)PTHREAD_MUTEX_INITIALIZER;
     k->config = *config;
     k->config.spool.dir = k->dir;
-    k->applied = config->at.index;
+    k->applied = k->due = config->at.index;
+    k->drain_ms = base_mono_ms();
+    k->called = true; /* The first drain takes what a crash has left, and finds gaps. */
     k->notes.facts.limit = USAGE_SPOOL_MEMORY;
     k->store = usage_store_new(k->dir, config->calls_bytes, why);
     const int cause = k->store ? ENOMEM : errno;

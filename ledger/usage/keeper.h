@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The thread that owns the usage store. It drains the spool every USAGE_DRAIN_MS, or every
- * USAGE_STEADY_MS while entries keep coming and the spool is small. Lone calls are drained every
- * USAGE_SMALL_MS. It also drains the spool before a query that needs it. So an answer has every call
- * that had ended when the query came.
+ * The thread that owns the usage store. A drain rewrites several pages for each busy org, however
+ * few its calls are. So the spool is drained only:
+ * - at the start and at the end, and every USAGE_DRAIN_MS;
+ * - when it is large, or while the store is failing;
+ * - before a query that needs it. So an answer has every call that had ended when the query came.
+ *
+ * Facts that wait are as safe as stored ones (spool.h), and copies include them (snapshot.h).
  *
  * All functions are for the loop thread, and do not wait for the store, unless they say otherwise.
  *
@@ -17,11 +20,8 @@
 #include "ledger/usage/spool.h"
 
 enum {
-    USAGE_DRAIN_MS = 5000,
-    USAGE_STEADY_MS = 30000,
-    USAGE_LULL_MS = 500,    /* without an entry */
-    USAGE_SMALL = 256,      /* A small drain has fewer entries. */
-    USAGE_SMALL_MS = 20000, /* between two small drains */
+    USAGE_DRAIN_MS = 300000,
+    USAGE_EARLY_MS = 5000, /* A large spool or a failing store waits so long after a drain. */
     USAGE_WAIT_MS = 1500,
     USAGE_QUERIES_MAX = 32, /* that wait; half of them may be of one org */
 };
@@ -66,7 +66,7 @@ usage_keeper_replace(struct usage_keeper *k, struct usage_store *rebuilt, struct
 
 struct usage_health {
     int64_t backlog_bytes, gaps;
-    int64_t lag; /* entries that are applied, and not yet in the store */
+    int64_t lag; /* entries that are applied, and not yet in the store; 0: no drain is due */
     uint64_t gaps_end; /* as in struct usage_store */
 };
 struct usage_health usage_keeper_health(const struct usage_keeper *k);

@@ -9,6 +9,7 @@ import { DatabaseSync } from 'node:sqlite';
 import test from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
 import { Cluster } from './lib/cluster.mjs';
+import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
 import { Load } from './lib/load.mjs';
 import { program, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
@@ -125,6 +126,40 @@ test('F45_a_backup_of_one_of_three_has_what_is_committed_and_no_more', async (t)
     const org = await restored.show();
     assert.deepEqual([org.usage_nanos, org.open_holds], [6 * PRICE, 0]);
     await cluster.killNode(1);
+});
+
+test('the usage store is written every five minutes or for a report, and loses nothing in a crash', async (t) => {
+    const clock = new FastClock(t);
+    const { cluster, acme, charge } = await start(t, { env: clock.env }, '\n[node]\nmetrics = 127.0.0.1:0\n');
+    function storedEntry() {
+        const db = new DatabaseSync(join(cluster.dataDir(1), 'usage/usage.sqlite'), { readOnly: true, timeout: 10_000 });
+        const { entry } = db.prepare('SELECT entry FROM position').get();
+        db.close();
+        return entry;
+    }
+    const status = async () => (await cluster.ctl('status', '--strict')).nodes[0];
+    await charge();
+    assert.equal(await reported(acme), 3 * PRICE);
+    const afterReport = storedEntry();
+
+    await charge();
+    await clock.pass(MINUTE_MS);
+    const [, port] = await cluster.nodes.get(1).waitLine(/metrics_listening.*"port":(\d+)/);
+    assert.match(await (await fetch(`http://127.0.0.1:${port}/metrics`)).text(), /^holdfast_ledger_usage_gaps 0$/m);
+    assert.equal((await status()).usage_lag, 0);
+    await clock.pass(MINUTE_MS);
+    assert.equal(storedEntry(), afterReport);
+
+    await charge(); // These calls are only in the log, and the three before them are in the spool.
+    await cluster.killNode(1);
+    await cluster.startNode(1);
+    await cluster.leader();
+    assert.equal(await reported(acme), 9 * PRICE);
+
+    await charge();
+    const { applied_index: applied } = await status();
+    await clock.pass(5 * MINUTE_MS);
+    await until('the periodic drain', () => storedEntry() >= applied);
 });
 
 test('F40_a_full_disk_leaves_no_gap_at_first', async (t) => {

@@ -277,7 +277,7 @@ static void F40_under_steady_load_the_backlog_is_stored_before_it_is_full(void *
         usage_keeper_applied(k, (struct usage_mark){call.index, call.time_us});
         usage_keeper_save(k);
     }
-    usage_keeper_collect(k, USAGE_DRAIN_MS);
+    usage_keeper_collect(k, base_mono_ms() + USAGE_EARLY_MS);
     const uint64_t until_ms = base_mono_ms() + PATIENCE_MS;
     while (usage_keeper_health(k).lag > 0 && base_mono_ms() < until_ms)
         (void)sched_yield();

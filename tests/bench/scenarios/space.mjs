@@ -3,7 +3,6 @@
 // A first run creates the files of fixed size, so that the second run measures only their growth.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../../e2e/lib/wait.mjs';
 import { calls, WHOLE } from '../lib/calls.mjs';
 import { Ledger, NODES } from '../lib/ledger.mjs';
 import { alternating, noteRuns } from '../lib/pairs.mjs';
@@ -12,7 +11,6 @@ import { HOLDFAST, setStage } from '../lib/stage.mjs';
 const PARTS = { log: 'log', state: 'state', usage: 'usage store' };
 const LONGER = 30; // 45 s by default, because files grow in steps
 const BLOCK = 512;
-const USAGE_MOST_MS = 90_000; // A node may wait 30 s before it stores the usage of a call.
 
 /**
  * @param {string} directory
@@ -30,9 +28,7 @@ function allocated(directory) {
  */
 async function sizesOf(ledger) {
     const { cluster } = ledger;
-    const isStored = async () => (await cluster.ctl('status')).nodes.every((node) => node.usage_lag === 0);
-    await until('the usage stores', isStored, { deadlineMs: USAGE_MOST_MS });
-    await ledger.stop();
+    await ledger.stop(); // A node drains its spool as it stops.
     const sizes = Object.keys(PARTS).map((part) => [part, allocated(join(cluster.dataDir(1), part))]);
     await Promise.all(NODES.map((n) => cluster.startNode(n)));
     await cluster.leader();
