@@ -117,6 +117,8 @@ static int with_conf(struct ledger_run *run, const struct bench_options *o)
         run->load.record = fopen(o->record, "we");
         if (!run->load.record)
             return crew_fail(o->record, strerror(errno));
+        if (ftell(run->load.record) < 0) /* The reader of a pipe follows the load as it runs. */
+            setlinebuf(run->load.record);
         (void)fputs("id,kind,code,index,amount_nanos,hold,ordinal,duplicate\n", run->load.record);
     }
     rv = measure(run, o);

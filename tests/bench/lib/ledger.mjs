@@ -13,7 +13,7 @@ import { withStalls } from './stalls.mjs';
 export const NO_PROVIDER = 'http://127.0.0.1:9/v1'; // nothing is forwarded
 export const HOLDFAST = 'holdfast';
 const SETUP_MS = 3_600_000;
-const [USAGE_DRAIN_MS, DRAIN_MOST_MS] = [5000, 60_000];
+const [USAGE_EARLY_MS, DRAIN_MOST_MS] = [5000, 60_000];
 const STOP_MS = 120_000; // for the last checkpoint
 const SUCCESSES = ['reserve OK', 'settle OK', 'status 200', 'open at the end'];
 
@@ -83,7 +83,7 @@ export class Ledger {
         return Object.fromEntries([...this.cluster.nodes].map(([n, node]) => [`node-${n}`, node.pid]));
     }
 
-    #loadArgs(population, { clients = 32, inFlight = 16, rate, zipf, seconds, warmup }) {
+    loadArgs(population, { clients = 32, inFlight = 16, rate, zipf, seconds, warmup }) {
         return ['ledger', '--config', join(this.cluster.dir, 'ctl.conf'), '--reuse', '--population', population.name,
             '--orgs', population.orgs, '--keys-per-org', population.keysPerOrg, '--clients', clients, '--in-flight', inFlight,
             '--seconds', seconds.toFixed(3), '--warmup', warmup, '--json', ...rate ? ['--rate', rate] : [], ...zipf ? ['--zipf'] : []].map(String);
@@ -105,13 +105,13 @@ export class Ledger {
 
     /** Starts cycles that go on for an hour, or until the returned program is ended. */
     startLoad(population, load) {
-        const args = this.#loadArgs(population, { ...load, seconds: 3600, warmup: 0 });
+        const args = this.loadArgs(population, { ...load, seconds: 3600, warmup: 0 });
         return new Program(this.cluster.program('holdfast-bench'), args, { env: this.cluster.env });
     }
 
     /**
      * Measures one run. Returns figures by the keys of CYCLES; `bench` has those of holdfast-bench.
-     * drain: also waits until the nodes have summed up the run's usage, so that this work disturbs no later run.
+     * drain: also waits until the nodes have drained a large usage spool, so that this work disturbs no later run.
      * carry: does not wait, but counts the CPU time since the end of the last run, and so the work that it has left.
      * timer: false leaves out the timer for stalls.
      */
@@ -119,7 +119,7 @@ export class Ledger {
         const { ctx, cluster } = this;
         const meanwhile = watch(this.pids());
         const before = (carry && this.#cpuAtEnd) || this.#cpuSeconds();
-        const once = () => run(cluster.program('holdfast-bench'), this.#loadArgs(population, { ...load, seconds, warmup }),
+        const once = () => run(cluster.program('holdfast-bench'), this.loadArgs(population, { ...load, seconds, warmup }),
             { deadlineMs: Math.ceil(seconds + warmup + 60) * 1000, env: cluster.env }).finally(() => this.#checkRunning());
         const measure = async (timerSeconds) => {
             const { json } = await (ctx.quick ? once().catch(once) : once()); // one stall of a busy machine can take a whole quick run
@@ -127,7 +127,7 @@ export class Ledger {
         };
         const { json, loadSeconds, stalls, stalled } = await (timer ? withStalls(measure) : measure(() => 0));
         if (drain) {
-            await pause(USAGE_DRAIN_MS);
+            await pause(USAGE_EARLY_MS);
             await quiet(DRAIN_MOST_MS);
         }
         const { cpu, others } = meanwhile.end(loadSeconds);

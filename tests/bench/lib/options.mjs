@@ -35,8 +35,8 @@ options:
                      DOCS/develop/benchmarks.md, and the chart. Only runs of the
                      same programs and machine as the newest run are used. With
                      --only, all figures of other scenarios stay as they are
-  --long             also run 'keys' and 'old', which take minutes each and
-                     need 20 GB of disk
+  --long             also run 'aged', 'days', 'keys' and 'old', which take
+                     minutes each and need 20 GB of disk
   --profile          small, agent: also show where the edge spends its CPU time;
                      needs perf, and the right to sample the kernel
   --keys N           keys: how many are made, up to 5000000 (default: 1000000)

@@ -23,6 +23,11 @@ export class WriteCounter {
         return [...new BigUint64Array(new Uint8Array(readFileSync(this.file)).buffer)].map(Number);
     }
 
+    /** @returns {number} all bytes so far */
+    bytes() {
+        return this.#read()[0];
+    }
+
     /** Counts from now on. The returned function takes the seconds that have passed, and gives the figures of one node. */
     start(nodes = 1) {
         const before = this.#read();
