@@ -140,11 +140,24 @@ static bool is_full(const struct core_budget_matches *matches)
     return binding == CORE_HOLD_COUNTERS;
 }
 
+/* Only a budget that counts the hold can replace a default for it. Else nothing would limit it. */
+static bool is_replaced_in(const struct core_budget_matches *matches, const struct core_budget *b)
+{
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget *own = matches->e[i].budget;
+        if (own && !matches->e[i].of_others && core_budget_replaces(own, b))
+            return true;
+    }
+    return false;
+}
+
 static void add_budget(struct core_machine *m, const struct core_subject *s, uint32_t number,
                        struct proto_str name, struct core_budget_matches *matches)
 {
     struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number);
     if (!b || b->deleted || !is_due(m, b, matches))
+        return;
+    if (b->replaceable && is_replaced_in(matches, b))
         return;
     if (is_full(matches))
         matches->overflow = true;
@@ -166,6 +179,7 @@ static void add_indexed(struct core_machine *m, const struct core_subject *s, ui
         add_budget(m, s, index->budget[i], name, matches);
 }
 
+/* The narrowest budgets come first, so that add_budget finds those that replace a default. */
 static void add_named(struct core_machine *m, const struct core_subject *s, uint8_t scope,
                       struct proto_str name, struct core_budget_matches *matches)
 {
@@ -175,6 +189,8 @@ static void add_named(struct core_machine *m, const struct core_subject *s, uint
     if (plain.n != name.n)
         add_indexed(m, s, scope, false, 0, plain, matches);
     add_indexed(m, s, scope, false, 0, name, matches);
+    if (s->team != 0 && proto_scope_is_named(scope) && m->group.level >= PROTO_LEVEL_REPLACEABLE)
+        add_indexed(m, s, scope, true, s->team, name, matches);
     add_indexed(m, s, scope, true, 0, name, matches);
 }
 
@@ -294,18 +310,6 @@ void core_budget_match_model(struct core_machine *m, const struct core_subject *
         matches->again = false;
     }
     matches->model = NULL;
-}
-
-/* Only a budget that counts the hold can replace a default for it. Else nothing would limit it. */
-static bool is_replaced_in(const struct core_budget_matches *matches, const struct core_budget *b)
-{
-    for (uint32_t i = 0; i < matches->n; i++) {
-        const struct core_budget *own = matches->e[i].budget;
-        if (own && own->scope == PROTO_SCOPE_member && !matches->e[i].of_others &&
-            core_budget_replaces(own, b))
-            return true;
-    }
-    return false;
 }
 
 void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org_id,

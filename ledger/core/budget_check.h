@@ -26,7 +26,7 @@ struct core_budget_match {
     int64_t ahead;                /* spent in windows that have not begun: it counts, too */
     struct proto_span window;
     struct proto_str instance; /* the name that matched */
-    bool replaced;             /* a default for members that only counts (budget_member.h) */
+    bool replaced;             /* a default that only counts (budget_default.h) */
     bool of_others;            /* it applies only to the call's other models (budget_others.h) */
     bool pooled;               /* with of_others: its part will be held in the budget's pool */
     bool inside;               /* the call uses money that is set aside in it (aside.h) */

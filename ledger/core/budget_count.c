@@ -114,9 +114,11 @@ static void carry_to_team(struct core_machine *m, struct core_command *x, struct
 void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
                        bool to_own)
 {
+    if (own->scope != PROTO_SCOPE_member)
+        return;
     if (own->team != 0 && to_own)
         carry_to_team(m, x, own);
-    if (own->scope != PROTO_SCOPE_member || own->wildcard)
+    if (own->wildcard)
         return;
     const struct core_user *u = core_user_get(m, &x->org_id, own->subject);
     carry_each(m, x, own->subject, core_member_budgets(m, &x->org_id, 0), own, to_own);

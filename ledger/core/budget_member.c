@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/budget_member.h"
 
-#include "ledger/core/models.h"
 #include "ledger/core/people/user.h"
 
 uint32_t core_member_named(struct proto_str name)
@@ -33,45 +32,6 @@ const struct core_budget_index *core_team_defaults(struct core_machine *m,
     return core_get(m, &k);
 }
 
-static bool has_patterns_of(const struct core_budget *a, const struct core_budget *b)
-{
-    struct proto_allowed has[PROTO_MAX_allowed], wants[PROTO_MAX_allowed];
-    const uint32_t has_n = core_models_of_budget(a, has), wants_n = core_models_of_budget(b, wants);
-    for (uint32_t i = 0; i < wants_n; i++) {
-        uint32_t k = 0;
-        while (k < has_n && !proto_str_eq(has[k].model, wants[i].model))
-            k++;
-        if (k == has_n)
-            return false;
-    }
-    return true;
-}
-
-bool core_budgets_are_alike(const struct core_budget *a, const struct core_budget *b)
-{
-    return (a->mode == PROTO_MODE_alert_only) == (b->mode == PROTO_MODE_alert_only) &&
-           has_patterns_of(a, b) && has_patterns_of(b, a);
-}
-
-bool core_budget_replaces(const struct core_budget *own, const struct core_budget *by_default)
-{
-    const bool is_narrower = !own->wildcard || (own->team != 0 && by_default->team == 0);
-    return is_narrower && core_budgets_are_alike(own, by_default);
-}
-
-static bool any_replaces(struct core_machine *m, const struct proto_uuid *org,
-                         const struct core_budget_index *index,
-                         const struct core_budget *by_default)
-{
-    for (uint32_t i = 0; index && i < index->n; i++) {
-        const struct core_budget *own =
-            core_get_numbered(m, CORE_TABLE_budget, org, index->budget[i]);
-        if (own && core_budget_replaces(own, by_default))
-            return true;
-    }
-    return false;
-}
-
 bool core_budget_is_replaced(struct core_machine *m, const struct proto_uuid *org,
                              const struct core_budget *by_default, uint32_t user)
 {
@@ -79,6 +39,6 @@ bool core_budget_is_replaced(struct core_machine *m, const struct proto_uuid *or
     const uint32_t team = u ? u->team : 0;
     if (by_default->team != 0 && by_default->team != team)
         return true;
-    return any_replaces(m, org, core_member_budgets(m, org, user), by_default) ||
-           any_replaces(m, org, core_team_defaults(m, org, team), by_default);
+    return core_budget_replacing(m, org, core_member_budgets(m, org, user), by_default) != 0 ||
+           core_budget_replacing(m, org, core_team_defaults(m, org, team), by_default) != 0;
 }

@@ -6,12 +6,8 @@
  * A budget that names one member is that member's "own" budget. A budget that names `*` is a
  * "default": it applies to all members, with a separate spending counter for each.
  *
- * A member's own budget replaces a default if two conditions hold. First, both budgets apply to the
- * same models. Second, both refuse calls at their limit, or both only send alerts. Their windows
- * (such as day and month) may differ.
- *
- * From PROTO_LEVEL_TEAM_DEFAULTS on, a default can be for the members of one team (F90). It stands
- * between the other two: it replaces the org's default, and a member's own budget replaces it.
+ * From PROTO_LEVEL_TEAM_DEFAULTS on, a default can be for the members of one team (F90).
+ * budget_default.h says which budget replaces which.
  *
  * From PROTO_LEVEL_DEFAULTS on, a replaced default goes on counting the member's calls, but it
  * limits nothing and sends no alerts. So its counter is right when it applies again.
@@ -19,7 +15,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H
 
-#include "ledger/core/state.h"
+#include "ledger/core/budget_default.h"
 
 /* A default budget has one spending counter for each member. The counter's id, called its
  * "instance", starts with the byte 0xfe repeated CORE_MEMBER_MARK times. The member's numeric id
@@ -37,7 +33,7 @@ static inline bool core_is_member_instance(const struct core_short_hash *instanc
 {
     return memcmp(instance->b, core_member_instance(0).b, CORE_MEMBER_MARK) == 0;
 }
-static inline bool core_budget_is_default(const struct core_budget *b)
+static inline bool core_budget_is_for_each_member(const struct core_budget *b)
 {
     return b->scope == PROTO_SCOPE_member && b->wildcard;
 }
@@ -46,8 +42,9 @@ static inline bool core_budget_is_default(const struct core_budget *b)
 static inline uint32_t core_budget_subject(const struct core_budget *b,
                                            const struct core_counter_ref *ref)
 {
-    return core_budget_is_default(b) ? (uint32_t)base_get_be(ref->instance.b + CORE_MEMBER_MARK, 4)
-                                     : b->subject;
+    if (core_budget_is_for_each_member(b))
+        return (uint32_t)base_get_be(ref->instance.b + CORE_MEMBER_MARK, 4);
+    return b->subject;
 }
 
 /* Parses `name` as a member's numeric id in decimal. Returns 0 if `name` is not a number. */
@@ -59,10 +56,6 @@ const struct core_budget_index *core_member_budgets(struct core_machine *m,
 /* Returns the list of the defaults for a team's members, or NULL if there are none. */
 const struct core_budget_index *core_team_defaults(struct core_machine *m,
                                                    const struct proto_uuid *org, uint32_t team);
-/* Returns whether two budgets have the same models, and both refuse calls or both only alert. */
-bool core_budgets_are_alike(const struct core_budget *a, const struct core_budget *b);
-/* Returns whether they are alike, and the first one is for a narrower group of members. */
-bool core_budget_replaces(const struct core_budget *own, const struct core_budget *by_default);
 /* Returns whether this default does not bind the user: another budget replaces it, or it is for
  * another team. */
 bool core_budget_is_replaced(struct core_machine *m, const struct proto_uuid *org,

@@ -26,6 +26,29 @@ struct proto_str core_base_model(const struct core_machine *m, struct proto_str 
     return proto_model_undated(core_without_routing(m, name));
 }
 
+/* Appends the name unless it is known already. Returns the new length of the list. */
+static uint32_t add_name(struct proto_str name, const struct proto_str own[OWN_NAMES],
+                         struct proto_str *names, uint32_t n)
+{
+    if (!is_among(name, own, OWN_NAMES) && !is_among(name, names, n))
+        names[n++] = name;
+    return n;
+}
+
+/* Appends MODEL and VENDOR/MODEL for the name PROVIDER/VENDOR/MODEL. */
+static uint32_t add_ends(struct proto_str name, const struct proto_str own[OWN_NAMES],
+                         struct proto_str *names, uint32_t n)
+{
+    unsigned ends = 0;
+    for (uint32_t at = name.n; at > 0 && ends < CORE_NAME_ENDS; at--) {
+        if (name.p[at - 1] != '/' || at == name.n)
+            continue;
+        n = add_name(core_str(name.p + at, name.n - at), own, names, n);
+        ends++;
+    }
+    return n;
+}
+
 uint32_t core_base_names(const struct core_machine *m, const struct proto_candidate *c,
                          struct proto_str names[CORE_BASE_NAMES])
 {
@@ -35,11 +58,16 @@ uint32_t core_base_names(const struct core_machine *m, const struct proto_candid
     uint32_t n = 0;
     for (uint32_t i = 0; i < OWN_NAMES; i++) {
         const struct proto_str unrouted = core_without_routing(m, own[i]);
-        const struct proto_str shorter[] = {unrouted, proto_model_undated(unrouted)};
-        for (size_t k = 0; k < sizeof shorter / sizeof *shorter; k++)
-            if (shorter[k].n < own[i].n && !is_among(shorter[k], own, OWN_NAMES) &&
-                !is_among(shorter[k], names, n))
-                names[n++] = shorter[k];
+        const struct proto_str undated = proto_model_undated(unrouted);
+        if (unrouted.n < own[i].n)
+            n = add_name(unrouted, own, names, n);
+        if (undated.n < unrouted.n)
+            n = add_name(undated, own, names, n);
+        if (unrouted.n == own[i].n || m->group.level < PROTO_LEVEL_SCOPE_ROUTING)
+            continue;
+        n = add_ends(own[i], own, names, n);
+        n = add_ends(unrouted, own, names, n);
+        n = add_ends(undated, own, names, n);
     }
     return n;
 }
@@ -66,7 +94,10 @@ bool core_patterns_count_model(const struct core_machine *m, uint32_t n,
                                const struct proto_allowed *patterns,
                                const struct proto_candidate *c)
 {
-    struct proto_str names[OWN_NAMES + CORE_BASE_NAMES] = {c->model, c->alias, c->price};
+    struct proto_str names[OWN_NAMES + CORE_BASE_NAMES];
+    names[0] = c->model;
+    names[1] = c->alias;
+    names[2] = c->price;
     const uint32_t names_n = OWN_NAMES + core_base_names(m, c, names + OWN_NAMES);
     for (uint32_t i = 0; i < n; i++)
         for (uint32_t k = 0; k < names_n; k++)

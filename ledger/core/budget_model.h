@@ -2,15 +2,21 @@
  * The names by which budgets know a model. A candidate has up to three: its own, its alias, and that
  * of its price. From PROTO_LEVEL_DATED on, each of them also counts without its date. So a budget for
  * a model binds its dated names, and one for a dated name binds only that. From PROTO_LEVEL_ROUTING on,
- * the same holds for a routing suffix. Lists of allowed models do not use these names.
- * Rate limits do (target_limit.h).
+ * the same holds for a routing suffix. From PROTO_LEVEL_SCOPE_ROUTING on, a name with such a suffix
+ * also counts without its provider and its vendor, as it does for a pattern. Lists of allowed models do
+ * not use these names. Rate limits do (target_limit.h).
  */
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_MODEL_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_MODEL_H
 
 #include "ledger/core/state.h"
 
-enum { CORE_BASE_NAMES = 6, CORE_MODEL_NAMES = 4 + CORE_BASE_NAMES };
+enum {
+    CORE_NAME_ENDS = 2, /* MODEL and VENDOR/MODEL */
+    /* Each of three names has two shorter forms, and each of its three forms has such ends. */
+    CORE_BASE_NAMES = 3 * (2 + 3 * CORE_NAME_ENDS),
+    CORE_MODEL_NAMES = 4 + CORE_BASE_NAMES
+};
 
 /* Returns the name without its routing suffix (proto/routing_suffix.h), if the level knows those. */
 struct proto_str core_without_routing(const struct core_machine *m, struct proto_str name);

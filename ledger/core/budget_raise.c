@@ -56,7 +56,7 @@ static enum proto_code check_subject(struct core_machine *m, const struct core_c
     const uint32_t user = b->wildcard ? core_member_named(name) : b->subject;
     if (is_by_lead(x))
         return core_lead_raise_check(m, &x->org_id, x->who.leads, b, user);
-    if (core_budget_is_default(b) && !core_user_live(m, &x->org_id, user))
+    if (core_budget_is_for_each_member(b) && !core_user_live(m, &x->org_id, user))
         return PROTO_MEMBER_UNKNOWN;
     return PROTO_OK;
 }

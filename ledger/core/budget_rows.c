@@ -113,6 +113,7 @@ static void fill_row(struct page *p, struct core_budget_match *found, struct pro
     if (member)
         v->member_team = core_team_if_live(p->m, &p->q->org, member->team);
     v->team = b->team;
+    v->replaceable = b->replaceable;
     if (b->team != 0)
         v->team_name = core_page_name(p, PROTO_SCOPE_team, b->team);
     if (counts)

@@ -81,6 +81,10 @@ void core_budget_state(struct page *p, struct core_budget_match *match,
     add_amounts(match, row);
     if (match->budget->deleted || row->key_revoked)
         return;
+    row->replaced_by =
+        core_budget_replacing_for_name(p->m, &p->q->org, match->budget, match->instance);
+    if (row->replaced_by != 0)
+        return;
     const bool applies = binds(p, match);
     if (applies)
         row->refusing_since_us = core_refusing_since(p->m, &p->q->org, match);

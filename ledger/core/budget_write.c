@@ -330,18 +330,41 @@ static void fill_models(struct core_budget *b, const struct proto_budget_put *c)
     b->models_bytes = core_models_pack(c->models.n, c->models.e, b->models);
 }
 
-/* The same goes for the team. It ends when the budget ceases to be a default for members. */
-static enum proto_code fill_team(struct core_budget *b, const struct proto_budget_put *c)
+static bool is_for_each_name(const struct core_machine *m, const struct core_budget *b)
+{
+    return b->wildcard && proto_scope_is_named(b->scope) &&
+           core_machine_level(m) >= PROTO_LEVEL_REPLACEABLE;
+}
+
+/* The same goes for the team. It ends when the budget ceases to be a default for members, or to be
+ * for each name. */
+static enum proto_code fill_team(const struct core_machine *m, const struct core_budget *old,
+                                 struct core_budget *b, const struct proto_budget_put *c)
 {
     const bool is_given =
         is_partial(c) ? proto_is_given(c->given, offsetof(struct proto_budget_put_nth, team))
                       : c->team != 0;
     if (is_given)
         b->team = c->team;
-    if (core_budget_is_default(b))
+    else if (old && old->scope == PROTO_SCOPE_member && b->scope != PROTO_SCOPE_member)
+        b->team = 0;
+    if (core_budget_is_for_each_member(b) || is_for_each_name(m, b))
         return PROTO_OK;
     b->team = 0;
     return core_valid_if(c->team == 0);
+}
+
+/* And for the mark of a default. */
+static enum proto_code fill_replaceable(const struct core_machine *m, struct core_budget *b,
+                                        const struct proto_budget_put *c)
+{
+    const uint32_t nth = offsetof(struct proto_budget_put_nth, replaceable);
+    if (is_partial(c) ? proto_is_given(c->given, nth) : c->replaceable)
+        b->replaceable = c->replaceable;
+    if (is_for_each_name(m, b))
+        return PROTO_OK;
+    b->replaceable = false;
+    return core_valid_if(!c->replaceable);
 }
 
 static bool same_subject(const struct core_budget *a, const struct core_budget *b)
@@ -411,6 +434,7 @@ static void print_budget(struct proto_text *t, const struct core_budget *b)
         proto_text_put(t, " rpm=");
         proto_text_uint(t, b->rpm);
     }
+    proto_text_put(t, b->replaceable ? " default" : "");
     proto_text_put(t, b->forecast_alert ? " forecast_alert" : "");
     struct proto_allowed models[PROTO_MAX_allowed];
     core_patterns_print(t, core_models_of_budget(b, models), models);
@@ -561,7 +585,9 @@ static void put_run(struct core_machine *m, struct core_command *x)
     if (is_partial(c) || c->forecast_alert) /* a sender that does not know it must not end it */
         b.forecast_alert = now.forecast_alert;
     if (code == PROTO_OK)
-        code = fill_team(&b, c);
+        code = fill_team(m, old, &b, c);
+    if (code == PROTO_OK)
+        code = fill_replaceable(m, &b, c);
     if (code == PROTO_OK)
         code = core_budget_count_check(x, &b);
     if (code == PROTO_OK)
@@ -657,11 +683,14 @@ uint32_t core_budget_delete_all(struct core_machine *m, struct core_command *x, 
                                 uint32_t subject)
 {
     const struct core_budget own = {.scope = scope, .subject = subject};
-    const struct core_budget of_members = {
-        .scope = PROTO_SCOPE_member, .wildcard = true, .team = subject};
     uint32_t n = delete_indexed(m, x, &own);
-    if (scope == PROTO_SCOPE_team)
-        n += delete_indexed(m, x, &of_members);
+    if (scope != PROTO_SCOPE_team)
+        return n;
+    for (uint8_t each = 1; each <= PROTO_SCOPE_LAST; each++) {
+        const struct core_budget of_team = {.scope = each, .wildcard = true, .team = subject};
+        if (each == PROTO_SCOPE_member || proto_scope_is_named(each))
+            n += delete_indexed(m, x, &of_team);
+    }
     return n;
 }
 

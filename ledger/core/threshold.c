@@ -185,7 +185,7 @@ static bool budget_of(struct core_machine *m, const struct proto_uuid *org_id,
     if (!found || found->deleted || found->generation != ref->generation || core_is_pool(ref) ||
         core_budget_window(m, org, found).start_us != ref->start_us)
         return false;
-    if (core_budget_is_default(found) && core_machine_level(m) >= PROTO_LEVEL_DEFAULTS &&
+    if (core_budget_is_for_each_member(found) && core_machine_level(m) >= PROTO_LEVEL_DEFAULTS &&
         core_budget_is_replaced(m, org_id, found, core_budget_subject(found, ref)))
         return false;
     *b = *found;

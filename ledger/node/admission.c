@@ -101,20 +101,26 @@ static enum proto_code admit_cluster(struct node *n, const struct request_comman
     }
 }
 
-/* An older program takes a team's default for the org's, so it would change the wrong budget. */
+/* An older program takes some defaults for other budgets, so it would make the wrong change. */
 static enum proto_code admit_budget_change(struct node *n, const struct request_command *c)
 {
     struct proto_command command;
-    if (c->request->version >= PROTO_LEVEL_TEAM_DEFAULTS ||
+    if (c->request->version >= PROTO_LEVEL_REPLACEABLE ||
         !proto_command_get(c->p, c->n, &command, NULL))
         return PROTO_OK;
-    const uint32_t budget = core_team_default_changed_by(n->machine, &command);
-    if (budget == 0)
+    const struct core_changed_default changed = core_default_changed_by(n->machine, &command);
+    if (c->request->version >= changed.level)
         return PROTO_OK;
+    const char *what = "the default for one team's members, which this program takes for the "
+                       "organisation's";
+    const char *version = "0.18.0";
+    if (changed.level == PROTO_LEVEL_REPLACEABLE) {
+        what = "a kind of default that this program does not know";
+        version = "0.24.0";
+    }
     (void)snprintf(n->reason, sizeof n->reason,
-                   "budget %u is the default for one team's members, which this program takes for "
-                   "the organisation's. Use holdfastctl and edges of version 0.18.0 or later",
-                   (unsigned)budget);
+                   "budget %u is %s. Use holdfastctl and edges of version %s or later",
+                   (unsigned)changed.budget, what, version);
     return PROTO_MALFORMED;
 }
 

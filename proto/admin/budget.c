@@ -48,6 +48,7 @@ static const struct admin_field row[] = {
     ADMIN_SPARSE(budget_row, written_off, MONEY),
     ADMIN(budget_row, "team", team, NUMBER, NULL, .detail = true, .sparse = true),
     ADMIN_SPARSE(budget_row, team_name, TEXT),
+    ADMIN(budget_row, "default", replaceable, SWITCH, NULL, .detail = true, .sparse = true),
     {0}};
 static const struct admin_field list[] = {
     ADMIN(

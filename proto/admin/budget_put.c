@@ -54,15 +54,25 @@ const struct admin_field admin_budget_put[] = {
     ADMIN(budget_put, "forecast_alert", forecast_alert, SWITCH,
           "send one alert per window if the forecast exceeds the limit (default:\tno)"),
     ADMIN(budget_put, "team", team, TEAM,
-          "with scope member and subject *: apply this default only to members of this team"),
+          "with subject *: apply the budget only to this team's keys or members; not for the "
+          "scopes model and provider"),
+    ADMIN(budget_put, "default", replaceable, SWITCH,
+          "with subject * and scope customer, user, agent, env or session: a name's own budget, or "
+          "its team's, replaces this one (default:\tno, calls must fit both)"),
     ADMIN_UPDATE("update the existing budget with this label, or else with this subject and "
                  "window, if there is one"),
     {0}};
 
 PROTO_DEFINE_MERGE(budget_put)
 
+static bool is_star(struct proto_str selector)
+{
+    return proto_str_eq(proto_name_trim(selector), proto_str_of("*"));
+}
+
 /* What the checks need of the budget before the change. */
-static bool read_former(struct admin_reader *r, uint32_t number, struct proto_budget_put *b)
+static bool read_former(struct admin_reader *r, uint32_t number, struct proto_budget_put *b,
+                        bool *was_for_each)
 {
     struct proto_budget_row row = {
         .window = PROTO_WINDOW_monthly, .mode = PROTO_MODE_hard_block, .limit = PROTO_NO_LIMIT};
@@ -75,6 +85,7 @@ static bool read_former(struct admin_reader *r, uint32_t number, struct proto_bu
                                    .mode = row.mode,
                                    .downgrade_to = row.downgrade_to,
                                    .rpm = row.rpm};
+    *was_for_each = is_star(row.selector);
     b->models.n = row.models.n;
     memcpy(b->models.e, row.models.e, sizeof b->models.e);
     return true;
@@ -173,20 +184,28 @@ bool admin_check_patterns(struct admin_reader *r, const char *noun, uint32_t n,
                         (unsigned)bytes - 1, noun, PROTO_PATTERNS_BYTES - 1);
 }
 
-static bool check_team(struct admin_reader *r, const struct proto_budget_put *b)
+static bool check_default(struct admin_reader *r, const struct proto_budget_put *b,
+                          bool was_for_each)
 {
-    return !admin_member(r, "team") || (b->scope == PROTO_SCOPE_member && b->subject == 0) ||
-           admin_refuse(r, "team",
-                        " is only for the scope member with the subject *. For what a team spends "
-                        "together, use the scope team");
+    const bool each = r->given & BIT(selector) ? is_star(b->selector) : was_for_each;
+    const bool each_name = each && proto_scope_is_named(b->scope);
+    const bool each_member = each && b->scope == PROTO_SCOPE_member;
+    if (admin_member(r, "team") && !each_name && !each_member)
+        return admin_refuse(r, "team",
+                            " is only for the scope member, customer, user, agent, env or session "
+                            "with the subject *. For what a team spends together, use the scope "
+                            "team");
+    return !b->replaceable || each_name ||
+           admin_refuse(r, "default",
+                        " is only for the scope customer, user, agent, env or session with the "
+                        "subject *. A budget for each member is always a default");
 }
 
 /* A budget that has a counter for each name may have thousands of them: it tells less. */
 static struct proto_str usual_alerts(const struct proto_budget_put *b)
 {
     static const char percent[] = {50, 80, 100};
-    const bool each = proto_str_eq(proto_name_trim(b->selector), proto_str_of("*"));
-    return each ? (struct proto_str){percent + 2, 1} : (struct proto_str){percent, 3};
+    return is_star(b->selector) ? (struct proto_str){percent + 2, 1} : (struct proto_str){percent, 3};
 }
 
 bool admin_budget_complete(struct admin_reader *r, void *body)
@@ -197,7 +216,8 @@ bool admin_budget_complete(struct admin_reader *r, void *body)
     if (!r->find && admin_member(r, "budget"))
         return true; /* a change cannot be checked without the ledger */
     asked.given = r->given | BIT(budget);
-    if (!read_former(r, asked.budget, b))
+    bool was_for_each;
+    if (!read_former(r, asked.budget, b, &was_for_each))
         return false;
     const unsigned former_scope = b->scope;
     read_template(r, b);
@@ -213,7 +233,7 @@ bool admin_budget_complete(struct admin_reader *r, void *body)
                             r->options && b->label.n > 0 ? " with --budget" : "");
     drop_former_mode(r, b);
     if (!read_soft_limit(r, b) || !check_mode(r, b) || !read_subject(r, former_scope, b) ||
-        !check_team(r, b))
+        !check_default(r, b, was_for_each))
         return false;
     if (b->budget == 0 && !(r->given & BIT(alerts)))
         b->alerts = usual_alerts(b);

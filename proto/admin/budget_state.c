@@ -24,6 +24,7 @@ const struct admin_field admin_budget_state_fields[] = {
     ADMIN_COLUMN(budget_row, binding_left, MONEY),
     ADMIN(budget_row, "binding_reset", binding_reset_us, TIME, NULL),
     ADMIN_COLUMN(budget_row, binding_refuses, SWITCH),
+    ADMIN_COLUMN(budget_row, replaced_by, NUMBER),
     {0}};
 
 bool admin_has_budget_rows(unsigned query)

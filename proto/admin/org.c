@@ -197,6 +197,13 @@ static bool limits_target(const struct proto_command *c)
            (gone->models.n > 0 || proto_scope_is_target(gone->scope));
 }
 
+static bool is_default_for_names(const struct proto_command *c)
+{
+    const struct proto_budget_put *put = &c->body.budget_put;
+    return c->head.kind == PROTO_CMD_budget_put &&
+           (put->replaceable || (put->team != 0 && proto_scope_is_named(put->scope)));
+}
+
 static const char needs_people[] =
     "members, personal keys and budgets for some models need feature "
     "level 5: run 'holdfastctl cluster upgrade'";
@@ -273,6 +280,9 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
         c->body.people_set.members_see != 0)
         return "choosing what members see needs feature level 17: run 'holdfastctl cluster "
                "upgrade'";
+    if (level < PROTO_LEVEL_REPLACEABLE && is_default_for_names(c))
+        return "a default, or a team's budget, for each customer, user, agent, env or session "
+               "needs feature level 20: run 'holdfastctl cluster upgrade'";
     if (level < PROTO_LEVEL_TEAM_DEFAULTS && c->head.kind == PROTO_CMD_budget_put &&
         c->body.budget_put.team != 0)
         return "a default for a team needs feature level 15: run 'holdfastctl cluster upgrade'";

@@ -411,6 +411,8 @@ static uint32_t first_half_level(uint64_t seed)
         return 17;
     if (seed % 32 == 31)
         return 18;
+    if (seed % 32 == 4 || seed % 32 == 26)
+        return 19;
     return PROTO_LEVEL_LATEST;
 }
 

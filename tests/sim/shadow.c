@@ -276,6 +276,8 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if (c->head.kind == PROTO_CMD_budget_put && budget->replaceable)
+        return 20;
     for (uint32_t i = 0; c->head.kind == PROTO_CMD_reserve && i < c->body.reserve.candidates.n; i++)
         if (c->body.reserve.candidates.e[i].wanted != 0)
             return 19;

@@ -98,7 +98,8 @@ struct shadow_budget {
     bool of_run; /* it has the label of a run's key */
     bool freed; /* it is a revoked key's, and uses up no quota */
     uint32_t generation, subject;
-    uint32_t team; /* of a default for members; 0: it is for all */
+    uint32_t team; /* of a `*` budget; 0: it is for all */
+    bool replaceable;
     struct shadow_name selector;
     struct shadow_name downgrade;
     uint32_t rpm;

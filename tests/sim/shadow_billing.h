@@ -278,6 +278,8 @@ struct shadow_heads {
     X(room_of_closed_window_stays)                                                                 \
     X(aside_returns_at_stop)                                                                       \
     X(team_default_counts)                                                                         \
+    X(default_gave_way_to_team)                                                                    \
+    X(default_gave_way_to_name)                                                                    \
     X(team_default_carried)                                                                        \
     X(part_pooled)                                                                                 \
     X(part_leaves_pool)                                                                            \

@@ -215,6 +215,7 @@ static struct shadow_budget merged(struct shadow_budget b, const struct shadow_b
     b.models = GIVES(models) ? new->models : b.models;
     b.forecast_alert = GIVES(forecast_alert) ? new->forecast_alert : b.forecast_alert;
     b.team = GIVES(team) ? new->team : b.team;
+    b.replaceable = GIVES(replaceable) ? new->replaceable : b.replaceable;
     if (GIVES(scope)) {
         b.scope = new->scope;
         b.subject = new->subject;
@@ -243,6 +244,26 @@ static bool takes_budgets(const struct shadow *s, unsigned org, uint32_t user)
                PROTO_INVITE_pending;
 }
 
+/* Drops the team and the mark that b cannot have. Returns false if the command asks for them. */
+static bool fit_to_scope(const struct shadow *s, const struct shadow_budget *old,
+                         const struct proto_budget_put *c, struct shadow_budget *b)
+{
+    const unsigned named = 1u << PROTO_SCOPE_customer | 1u << PROTO_SCOPE_user |
+                           1u << PROTO_SCOPE_agent | 1u << PROTO_SCOPE_env |
+                           1u << PROTO_SCOPE_session;
+    const bool gives_team = c->budget && c->given ? GIVES(team) : c->team != 0;
+    if (shadow_level(s) >= 20 && shadow_wild(b) && (named >> b->scope & 1)) {
+        if (old && old->scope == PROTO_SCOPE_member && !gives_team)
+            b->team = 0;
+        return true;
+    }
+    b->replaceable = false;
+    if (b->scope == PROTO_SCOPE_member && !b->subject)
+        return !c->replaceable;
+    b->team = 0;
+    return !c->replaceable && !c->team;
+}
+
 static void put_for_subject(struct shadow *s, unsigned org, const struct proto_budget_put *c,
                             struct proto_result *r)
 {
@@ -252,6 +273,7 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
                               .of_run = proto_str_eq(c->label, proto_str_of("run-7f3a91c2e05b")),
                               .subject = c->subject,
                               .team = c->team,
+                              .replaceable = c->replaceable,
                               .selector = shadow_name_of(c->selector),
                               .limit = c->limit,
                               .soft = c->soft_limit,
@@ -279,8 +301,10 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
         b.models = old->models;
     if (old && !c->given && !c->team)
         b.team = old->team;
-    if (old && !c->given)
+    if (old && !c->given) {
         b.forecast_alert |= old->forecast_alert;
+        b.replaceable |= old->replaceable;
+    }
     if (old && c->given) {
         b = merged(*old, &b, c);
         if (b.soft > b.limit || (b.limit == PROTO_NO_LIMIT && b.mode != PROTO_MODE_throttle) ||
@@ -291,12 +315,9 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
     }
     if (!old || (!c->given && !shadow_name_is(&old->selector, c->selector)))
         b.selector = shadow_name_of(shadow_trim(s, c->selector));
-    if (b.scope != PROTO_SCOPE_member || b.subject) {
-        b.team = 0;
-        if (c->team) {
-            shadow_code(r, PROTO_MALFORMED);
-            return;
-        }
+    if (!fit_to_scope(s, old, c, &b)) {
+        shadow_code(r, PROTO_MALFORMED);
+        return;
     }
     if (counted_refused(&b, c->counted) != PROTO_OK) {
         shadow_code(r, counted_refused(&b, c->counted));

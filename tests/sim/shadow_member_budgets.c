@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's budgets of members and for some models, and what a reserve's answer says is left.
+ * The shadow's defaults, its budgets of members and for some models, and what a reserve's answer says is left.
  * Patterns are matched by the C library.
  */
 #include "shadow.h"
@@ -42,16 +42,21 @@ static bool are_alike(const struct shadow_budget *a, const struct shadow_budget 
            memcmp(&a->models, &b->models, sizeof b->models) == 0;
 }
 
-/* One member comes before a team's members, and these before all. */
+/* One member or name comes before a team's, and these before all. */
 static unsigned precedence(const struct shadow_budget *b)
 {
-    return b->subject ? 2 : b->team != 0;
+    return shadow_wild(b) ? b->team != 0 : 2;
 }
 
 static bool replaces(const struct shadow_budget *own, const struct shadow_budget *b)
 {
-    return own->live && own->scope == PROTO_SCOPE_member && precedence(own) > precedence(b) &&
+    return own->live && own->scope == b->scope && precedence(own) > precedence(b) &&
            are_alike(own, b);
+}
+
+bool shadow_gives_way(const struct shadow_budget *b, const struct shadow_budget *own)
+{
+    return b->replaceable && replaces(own, b);
 }
 
 static bool is_for(const struct shadow_org *o, const struct shadow_budget *b, uint32_t user)
@@ -79,7 +84,8 @@ void shadow_mark_replaced(const struct shadow *s, struct shadow_line *line, unsi
 {
     for (struct shadow_line *l = line; l < line + n && shadow_level(s) >= 10; l++)
         for (const struct shadow_line *own = line; own < line + n; own++)
-            if (l->budget && own->budget && !own->of_others && is_default(l->budget))
+            if (l->budget && own->budget && !own->of_others &&
+                (is_default(l->budget) || l->budget->replaceable))
                 l->replaced |= replaces(own->budget, l->budget);
 }
 

@@ -32,6 +32,15 @@ struct proto_str shadow_undated(const struct shadow *s, struct proto_str model)
     return model;
 }
 
+/* Whether the subject is MODEL or VENDOR/MODEL at the end of the name. */
+static bool ends_name(const struct shadow_name *subject, struct proto_str name)
+{
+    const size_t n = strlen(subject->s);
+    return n > 0 && n < name.n && name.p[name.n - n - 1] == '/' &&
+           memcmp(name.p + name.n - n, subject->s, n) == 0 &&
+           strchr(subject->s, '/') == strrchr(subject->s, '/');
+}
+
 bool shadow_is_model(const struct shadow *s, const struct shadow_name *subject,
                      const struct proto_candidate *model)
 {
@@ -45,6 +54,13 @@ bool shadow_is_model(const struct shadow *s, const struct shadow_name *subject,
             shadow_seen.dated_name_counted++;
             return true;
         }
+    for (unsigned i = 0; i < 3 && shadow_level(s) >= 20; i++) {
+        const struct proto_str unrouted = shadow_unrouted(s, names[i]);
+        if (unrouted.n < names[i].n &&
+            (ends_name(subject, names[i]) || ends_name(subject, unrouted) ||
+             ends_name(subject, shadow_undated(s, names[i]))))
+            return true;
+    }
     return false;
 }
 

@@ -132,6 +132,8 @@ static bool falls(const struct shadow *s, const struct shadow_org *o, const stru
                   struct proto_str *name)
 {
     *name = proto_str_of("");
+    if (b->scope != PROTO_SCOPE_member && b->team && b->team != o->key[key].team)
+        return false;
     switch (b->scope) {
     case PROTO_SCOPE_org:
         return true;
@@ -168,6 +170,21 @@ static bool falls(const struct shadow *s, const struct shadow_org *o, const stru
         *name = c->user;
     }
     return named(s, b, *name);
+}
+
+static bool is_passed_over(const struct shadow *s, const struct shadow_org *o,
+                           const struct shadow_budget *b, uint32_t key,
+                           const struct proto_reserve *c, const struct proto_candidate *model)
+{
+    struct proto_str name;
+    for (const struct shadow_budget *own = o->budget + 1; own <= o->budget + o->budgets; own++) {
+        if (!shadow_gives_way(b, own) || !falls(s, o, own, key, c, model, &name))
+            continue;
+        shadow_seen.default_gave_way_to_team += own->team != 0;
+        shadow_seen.default_gave_way_to_name += own->team == 0;
+        return true;
+    }
+    return false;
 }
 
 const char *shadow_budget_name(const struct shadow_org *o, const struct shadow_budget *b)
@@ -220,6 +237,8 @@ bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
         if (only && !only(b))
             continue;
         if (!b->live || !falls(s, o, b, key, c, model, &name) || !shadow_counts_model(s, b, model))
+            continue;
+        if (b->replaceable && is_passed_over(s, o, b, key, c, model))
             continue;
         const bool replaced = shadow_is_replaced(s, o, b, o->key[key].user);
         if (!replaced && ++binding > SHADOW_BINDING)

@@ -385,6 +385,106 @@ static void F12_malformed_rules_and_caps(void **state)
     reserve(g, 100, 0, PROTO_QUOTA_EXCEEDED);
 }
 
+/* ---- defaults for each name. The rig's key is in team 1 ---- */
+static struct proto_command each_customer(struct rig *g, uint32_t team, int64_t limit, bool marked)
+{
+    struct proto_command c =
+        budget_command(g, PROTO_SCOPE_customer, 0, "*", PROTO_WINDOW_daily, limit, HARD);
+    c.body.budget_put.team = team;
+    c.body.budget_put.replaceable = marked;
+    return c;
+}
+
+static uint32_t put_each_customer(struct rig *g, uint32_t team, int64_t limit, bool marked)
+{
+    const struct proto_command c = each_customer(g, team, limit, marked);
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    return g->r.body.created.number;
+}
+
+static unsigned delete_budget(struct rig *g, uint32_t number)
+{
+    struct proto_command c = command(g, PROTO_CMD_budget_delete);
+    c.body.budget_delete.budget = number;
+    return apply(g, &c);
+}
+
+static void assert_refused_by(struct rig *g, const char *customer, int64_t amount, uint32_t number)
+{
+    assert_int_not_equal(reserve_for(g, customer, amount), PROTO_OK);
+    assert_int_equal(g->r.body.refused.budget, number);
+}
+
+static void F115_the_narrowest_budget_replaces_the_defaults_which_do_not_count(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_REPLACEABLE);
+    money(g);
+    const uint32_t of_org = put_each_customer(g, 0, USD(1), true);
+    put_each_customer(g, team_create(g, "other"), USD(9), true);
+    assert_refused_by(g, "vip", USD(2), of_org);
+    const uint32_t of_team = put_each_customer(g, 1, USD(2), true);
+    const uint32_t own =
+        budget(g, PROTO_SCOPE_customer, 0, "vip", PROTO_WINDOW_monthly, USD(5), HARD);
+    assert_refused_by(g, "ann", USD(3), of_team);
+    assert_int_equal(reserve_for(g, "vip", USD(5)), PROTO_OK);
+    assert_refused_by(g, "vip", 1, own);
+    assert_int_equal(delete_budget(g, own), PROTO_OK);
+    assert_int_equal(reserve_for(g, "vip", USD(2)), PROTO_OK);
+    assert_int_equal(delete_budget(g, of_team), PROTO_OK);
+    assert_int_equal(reserve_for(g, "vip", USD(1)), PROTO_OK);
+    assert_refused_by(g, "vip", 1, of_org);
+}
+
+static void F115_a_budget_of_another_scope_replaces_no_default(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_REPLACEABLE);
+    money(g);
+    const uint32_t of_org = put_each_customer(g, 0, USD(1), true);
+    budget(g, PROTO_SCOPE_key, 1, "", PROTO_WINDOW_daily, USD(5), HARD);
+    assert_refused_by(g, "ann", USD(2), of_org);
+}
+
+static void F115_a_running_call_may_grow_once_its_budget_is_a_default(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_REPLACEABLE);
+    money(g);
+    const uint32_t each = put_each_customer(g, 0, USD(1), false);
+    const uint32_t own = budget(g, PROTO_SCOPE_customer, 0, "vip", PROTO_WINDOW_daily, USD(5), HARD);
+    struct proto_command c = reserve_command(g, 100, USD(1));
+    c.body.reserve.customer = S("vip");
+    const struct proto_uuid hold = c.head.id;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_int_equal(extend(g, 100, hold, USD(1), MINUTE), PROTO_BUDGET_IN_FLIGHT);
+    c = each_customer(g, 0, USD(1), true);
+    c.body.budget_put.budget = each;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_int_equal(extend(g, 100, hold, USD(4), MINUTE), PROTO_OK);
+    assert_int_equal(extend(g, 100, hold, 1, MINUTE), PROTO_BUDGET_IN_FLIGHT);
+    assert_int_equal(g->r.body.refused.budget, own);
+}
+
+static void F115_a_teams_budgets_for_each_name_need_their_level_and_end_with_it(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_REPLACEABLE - 1);
+    const uint32_t team = team_create(g, "chat");
+    struct proto_command c = each_customer(g, team, USD(1), false);
+    assert_int_equal(apply(g, &c), PROTO_MALFORMED);
+    c = each_customer(g, 0, USD(1), true);
+    assert_int_equal(apply(g, &c), PROTO_LEVEL_TOO_LOW);
+    raise_level(g, PROTO_LEVEL_REPLACEABLE);
+    const uint32_t of_team = put_each_customer(g, team, USD(1), true);
+    const uint32_t of_org = put_each_customer(g, 0, USD(1), true);
+    c = command(g, PROTO_CMD_team_delete);
+    c.body.team_delete.team = team;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_int_equal(delete_budget(g, of_team), PROTO_BUDGET_UNKNOWN);
+    assert_int_equal(delete_budget(g, of_org), PROTO_OK);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -400,6 +500,10 @@ int main(void)
         RIG_TEST(F12_overrun_is_counted_beyond_the_limit),
         RIG_TEST(F62_unconfirmed_money_stays_in_its_budgets),
         RIG_TEST(F12_malformed_rules_and_caps),
+        RIG_TEST(F115_the_narrowest_budget_replaces_the_defaults_which_do_not_count),
+        RIG_TEST(F115_a_budget_of_another_scope_replaces_no_default),
+        RIG_TEST(F115_a_running_call_may_grow_once_its_budget_is_a_default),
+        RIG_TEST(F115_a_teams_budgets_for_each_name_need_their_level_and_end_with_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

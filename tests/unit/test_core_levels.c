@@ -184,6 +184,20 @@ static void F110_a_budget_binds_routing_suffixes_only_from_their_level(void **st
     assert_int_equal(reserve_with_suffix(g), PROTO_REQUEST_EXCEEDS_BUDGET);
 }
 
+static void F110_a_subject_without_vendor_binds_routing_suffixes_only_from_its_level(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_SCOPE_ROUTING - 1);
+    money(g);
+    budget(g, PROTO_SCOPE_model, 0, "model", PROTO_WINDOW_daily, USD(1), HARD);
+    assert_int_equal(reserve_with_suffix(g), PROTO_OK);
+    raise_level(g, PROTO_LEVEL_SCOPE_ROUTING);
+    assert_int_equal(reserve_with_suffix(g), PROTO_REQUEST_EXCEEDS_BUDGET);
+    struct proto_command c = reserve_command(g, 100, USD(2));
+    c.body.reserve.candidates.e[0].alias = S("lab/model");
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -192,6 +206,7 @@ int main(void)
         RIG_TEST(F14_many_revoked_keys_leave_a_budget_in_force),
         RIG_TEST(F24_the_raise_frees_the_limits_of_revoked_keys),
         RIG_TEST(F44_an_org_is_stored_in_the_size_of_its_level),
+        RIG_TEST(F110_a_subject_without_vendor_binds_routing_suffixes_only_from_its_level),
         RIG_TEST(F110_a_budget_binds_routing_suffixes_only_from_their_level),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

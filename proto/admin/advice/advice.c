@@ -202,6 +202,7 @@ static void release(void *advice)
         admin_names_release(a->names[i]);
     admin_names_release(a->reading);
     base_buf_close(&a->subjects);
+    base_buf_close(&a->exempt);
     free(a->spenders);
     free(a->risk);
     explicit_bzero(a, sizeof *a); /* its commands have the credential */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * After `budget put`: patterns that match no model, own budgets that replace a default for members, and
- * a member's address in the scope user. After `budget raise`: a default that does not bind.
+ * After `budget put`: patterns that match no model, budgets that replace a default or fail to, and a
+ * member's address in the scope user. After `budget raise`: a default that does not bind.
  */
 #include "proto/admin/advice/state.h"
 
@@ -11,6 +11,7 @@
 #include "proto/text/printed.h"
 #include "proto/text/str.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 static bool is_put(const struct admin_advice *a)
@@ -93,18 +94,18 @@ static bool note_team(struct admin_advice *a, const union admin_row *row)
 static bool replaces(const struct admin_advice *a, const struct proto_budget_row *own,
                      const struct proto_budget_row *by_default)
 {
-    if (by_default->subject != 0)
+    if (!advice_is_narrower(own, by_default))
         return false;
-    if (by_default->team != 0)
-        return own == &a->budget && by_default->team == a->team;
-    return own->subject != 0 || own->team != 0;
+    if (by_default->scope != PROTO_SCOPE_member)
+        return by_default->replaceable;
+    return by_default->team == 0 || (own == &a->budget && by_default->team == a->team);
 }
 
 /* Notes b if it has the subject of a->budget, or would bind that subject without a->budget. */
 static void note_window(struct admin_advice *a, const struct proto_budget_row *b)
 {
     const bool is_replaced = replaces(a, &a->budget, b);
-    if (is_replaced && b->team != 0 && !a->has_team_default) {
+    if (is_replaced && b->team != 0 && b->scope == PROTO_SCOPE_member && !a->has_team_default) {
         a->has_team_default = true;
         for (unsigned i = 1; i <= PROTO_WINDOW_LAST; i++)
             a->windows[i].has_default = false;
@@ -114,7 +115,8 @@ static void note_window(struct admin_advice *a, const struct proto_budget_row *b
         b->window > PROTO_WINDOW_LAST)
         return;
     struct advice_window *w = &a->windows[b->window];
-    if (b->subject == a->budget.subject && b->team == a->budget.team) {
+    if (b->subject == a->budget.subject && b->team == a->budget.team &&
+        proto_str_eq(b->selector, a->budget.selector)) {
         w->has_own = true;
     } else if (would_bind && (!w->has_default || b->limit < w->limit)) {
         w->has_default = true;
@@ -122,30 +124,70 @@ static void note_window(struct admin_advice *a, const struct proto_budget_row *b
     }
 }
 
-/* Returns whether b is a budget for members with the models of a->budget, and blocks if that does. */
+/* Returns whether b has the scope and the models of a->budget, and blocks if that does. */
 static bool is_alike(const struct admin_advice *a, const struct proto_budget_row *b)
 {
     const bool same_mode =
         (b->mode == PROTO_MODE_alert_only) == (a->budget.mode == PROTO_MODE_alert_only);
-    return !b->deleted && b->scope == PROTO_SCOPE_member && same_mode &&
+    return !b->deleted && b->scope == a->budget.scope && same_mode &&
            advice_same_models(b, &a->budget);
+}
+
+/* Returns whether the `*` budget `each` refuses the calls of b below the limit of b. */
+static bool caps(const struct proto_budget_row *each, const struct proto_budget_row *b)
+{
+    return advice_is_narrower(b, each) && each->mode != PROTO_MODE_alert_only &&
+           each->limit < b->limit && b->limit != PROTO_NO_LIMIT &&
+           (each->models.n == 0 || (b->models.n > 0 && has_patterns_of(each, b)));
+}
+
+static void tell_capped(struct admin_advice *a, const struct proto_budget_row *each)
+{
+    char remedy[sizeof "to let this budget replace it: 'budget put --budget 4294967295 "
+                       "--default yes'"];
+    const char *why = remedy;
+    (void)snprintf(remedy, sizeof remedy,
+                   "to let this budget replace it: 'budget put --budget %u --default yes'",
+                   (unsigned)each->budget);
+    if (a->budget.mode == PROTO_MODE_alert_only)
+        why = "a budget that only alerts does not replace it";
+    else if (!is_alike(a, each))
+        why = "only a budget for the same models can replace it";
+    advice_say(a, a->out, "budget %u still limits each %s to $%s (%s); %s", (unsigned)each->budget,
+               proto_scope_name(each->scope), proto_dollars(each->limit).text,
+               proto_window_name(each->window), why);
+}
+
+/* b is a budget of the same named scope. */
+static void compare_limits(struct admin_advice *a, const struct proto_budget_row *b)
+{
+    const struct proto_budget_row *put = &a->budget;
+    if (caps(b, put) && !(b->replaceable && is_alike(a, b)))
+        tell_capped(a, b);
+    else if (caps(put, b) && !put->replaceable && is_alike(a, b))
+        a->capped++;
 }
 
 static bool compare(struct admin_advice *a, const union admin_row *row)
 {
     const struct proto_budget_row *b = &row->budgets, *put = &a->budget;
+    const char *scope = proto_scope_name(put->scope);
+    if (!b->deleted && b->scope == put->scope && proto_scope_is_named(b->scope))
+        compare_limits(a, b);
     if (!is_alike(a, b))
         return true;
     note_window(a, b);
-    if (replaces(a, b, put) && b->subject != 0)
+    if (replaces(a, b, put) && advice_is_own(b))
         a->replacing++;
     else if (replaces(a, b, put))
-        advice_say(a, a->out, "for the members of the team '%.*s', budget %u replaces this default",
-                   ADVICE_STR(b->team_name), (unsigned)b->budget);
+        advice_say(a, a->out, "for the %ss of the team '%.*s', budget %u replaces this default",
+                   scope, ADVICE_STR(b->team_name), (unsigned)b->budget);
+    else if (replaces(a, put, b) && put->team != 0)
+        advice_say(a, a->out, "for this team's %ss it replaces the default, budget %u (%s)", scope,
+                   (unsigned)b->budget, proto_window_name(b->window));
     else if (replaces(a, put, b))
-        advice_say(a, a->out, "for %s it replaces the default, budget %u (%s)",
-                   put->team != 0 ? "this team's members" : "this member", (unsigned)b->budget,
-                   proto_window_name(b->window));
+        advice_say(a, a->out, "for this %s it replaces the default, budget %u (%s)", scope,
+                   (unsigned)b->budget, proto_window_name(b->window));
     return true;
 }
 
@@ -162,10 +204,15 @@ static void tell_lifted(struct admin_advice *a, unsigned window)
         proto_text_put(&t, "\"");
     if (put->team != 0) {
         advice_say(a, a->out,
-                   "no %s limit is left for this team's members; to keep it, give the team a "
+                   "no %s limit is left for this team's %ss; to keep it, give the team a "
                    "second default with '--window %s --limit %s%s'",
-                   proto_window_name(window), proto_window_name(window),
-                   proto_dollars(a->windows[window].limit).text, models);
+                   proto_window_name(window), proto_scope_name(put->scope),
+                   proto_window_name(window), proto_dollars(a->windows[window].limit).text, models);
+        return;
+    }
+    if (put->scope != PROTO_SCOPE_member) {
+        advice_say(a, a->out, "no %s limit is left for this %s; to have one, add a second budget",
+                   proto_window_name(window), proto_scope_name(put->scope));
         return;
     }
     advice_say(a, a->out,
@@ -177,7 +224,8 @@ static void tell_lifted(struct admin_advice *a, unsigned window)
 
 bool advice_defaults(struct admin_advice *a)
 {
-    if (!is_put(a) || a->budget.scope != PROTO_SCOPE_member)
+    const bool of_members = a->budget.scope == PROTO_SCOPE_member;
+    if (!is_put(a) || !(of_members || proto_scope_is_named(a->budget.scope)))
         return true;
     if (a->stage == BEGINS && a->budget.subject != 0) {
         const struct proto_query member = {
@@ -194,11 +242,17 @@ bool advice_defaults(struct admin_advice *a)
             tell_lifted(a, i);
     if (a->replacing > 0)
         advice_say(a, a->out,
-                   "this default does not bind a member whose own budget replaces it: %u %s",
-                   a->replacing, a->replacing == 1 ? "budget does" : "budgets do");
+                   "this default does not bind %s %s whose own budget replaces it: %u %s",
+                   of_members ? "a" : "any", proto_scope_name(a->budget.scope), a->replacing,
+                   a->replacing == 1 ? "budget does" : "budgets do");
+    if (a->capped > 0)
+        advice_say(a, a->out,
+                   "this budget also binds where a narrower one allows more (%u %s); to let those "
+                   "replace it: 'budget put --budget %u --default yes'",
+                   a->capped, a->capped == 1 ? "does" : "do", (unsigned)a->budget.budget);
     if (a->command.body.budget_put.invited)
         advice_say(a, a->out, "this person is invited, and has this budget from the first call on");
-    if (a->command.body.budget_put.budget == 0)
+    if (of_members && a->command.body.budget_put.budget == 0)
         advice_say(a, a->out,
                    "it counts calls with personal keys only; shared keys are not limited by it");
     return true;
@@ -224,10 +278,26 @@ static bool tell_replacing(struct admin_advice *a, const union admin_row *row)
     return true;
 }
 
+static bool tell_replaced_by(struct admin_advice *a, const union admin_row *row)
+{
+    if (row->budget.replaced_by != 0)
+        advice_say(a, a->out,
+                   "the raise has no effect now: for this %s, budget %u replaces this default",
+                   proto_scope_name(row->budget.scope), (unsigned)row->budget.replaced_by);
+    return false;
+}
+
 bool advice_raise(struct admin_advice *a)
 {
-    if (a->op->command != PROTO_CMD_budget_raise || a->command.body.budget_raise.amount == 0 ||
-        a->budget.scope != PROTO_SCOPE_member || a->budget.subject != 0)
+    const struct proto_budget_raise *raise = &a->command.body.budget_raise;
+    if (a->op->command != PROTO_CMD_budget_raise || raise->amount == 0)
+        return true;
+    if (a->budget.replaceable && a->stage++ == 0) {
+        const struct proto_query counter = {
+            .head = {.kind = PROTO_QUERY_budget, .of = raise->budget, .name = raise->name}};
+        return advice_ask(a, &counter, tell_replaced_by);
+    }
+    if (a->budget.scope != PROTO_SCOPE_member || a->budget.subject != 0)
         return true;
     if (a->stage == BEGINS) {
         const struct proto_query member = {

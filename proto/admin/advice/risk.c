@@ -15,7 +15,7 @@
 enum stage { BEGINS, BUDGETS, KNOWN, NAMES, COUNTER };
 
 struct each {
-    uint32_t budget;
+    uint32_t budget, team;
     uint8_t scope;
     int64_t since_us;
     bool needs_names;
@@ -57,6 +57,7 @@ static bool keep_budget(struct admin_advice *a, const union admin_row *row)
     r->budget[r->budgets++] = (struct each){.budget = b->budget,
                                             .scope = b->scope,
                                             .since_us = b->window_start_us,
+                                            .team = b->team,
                                             .needs_names = b->window != PROTO_WINDOW_absolute};
     return true;
 }
@@ -95,6 +96,7 @@ static bool keep_summary(struct admin_advice *a, const union admin_row *row)
     struct each *b = &a->risk->budget[a->risk->at_budget];
     a->risk->summary = copy_row(a);
     b->scope = row->budget.scope;
+    b->team = row->budget.team;
     b->since_us = row->budget.window_start_us;
     b->needs_names = !row->budget.compared_all;
     return false;
@@ -152,6 +154,7 @@ static bool ask_for_names(struct admin_advice *a)
     return advice_ask(a,
                       &(struct proto_query){.head.kind = PROTO_QUERY_usage,
                                             .usage = {.since_us = b->since_us,
+                                                      .team = by == PROTO_BY_member ? 0 : b->team,
                                                       .by = by,
                                                       .top = ADMIN_RISK_NAMES + 1,
                                                       .partial = true}},

@@ -10,14 +10,16 @@
  */
 #include "proto/admin/advice/state.h"
 
+#include "proto/bounds.h"
 #include "proto/budget.h"
 #include "proto/text/printed.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
-enum stage { BEGINS, WINDOW, SUMS, COUNTERS, CREDITS, RAISES };
+enum stage { BEGINS, WINDOW, EXEMPT, SUMS, COUNTERS, CREDITS, RAISES };
 enum { BUSY_TRIES = 3 };
 
 static bool is_for_each(const struct admin_advice *a)
@@ -36,6 +38,60 @@ static bool counts_all_models(const struct admin_advice *a)
         if (advice_is_star(a->budget.models.e[i].model))
             return true;
     return a->budget.models.n == 0;
+}
+
+/* ---- calls that a default of a named scope does not count ---- */
+
+/* While `apply` counts, a budget's list has one more pattern, which begins with `~apply-`. A list of
+ * all models then has `*`, too. */
+static struct proto_budget_row without_mark(struct proto_budget_row b)
+{
+    if (b.models.n == 0 || !proto_str_starts_with(b.models.e[b.models.n - 1].model, "~apply-"))
+        return b;
+    b.models.n--;
+    if (b.models.n == 1 && advice_is_star(b.models.e[0].model))
+        b.models.n = 0;
+    return b;
+}
+
+static const struct advice_exempt *exempt_at(const struct admin_advice *a, size_t i)
+{
+    const struct advice_exempt *all = (const void *)a->exempt.base;
+    return i < base_buf_len(&a->exempt) / sizeof *all ? &all[i] : NULL;
+}
+
+static bool is_exempt(const struct admin_advice *a, uint32_t team, struct proto_str name)
+{
+    const struct advice_exempt *e;
+    for (size_t i = 0; (e = exempt_at(a, i)) != NULL; i++)
+        if (e->team != 0 ? e->team == team : proto_str_eq(e->name, proto_name_trim(name)))
+            return true;
+    return false;
+}
+
+static bool note_exempt(struct admin_advice *a, const union admin_row *row)
+{
+    const struct proto_budget_row b = without_mark(row->budgets), put = without_mark(a->budget);
+    const bool same_mode = (b.mode == PROTO_MODE_alert_only) == (put.mode == PROTO_MODE_alert_only);
+    if (b.deleted || b.scope != put.scope || !advice_is_narrower(&b, &put) || !same_mode ||
+        !advice_same_models(&b, &put))
+        return true;
+    const struct advice_exempt e = {b.team, admin_copy(a->doc, b.selector)};
+    if (e.team != 0 && is_exempt(a, e.team, proto_str_of("")))
+        return true;
+    return base_buf_add(&a->exempt, &e, sizeof e) == 0; /* Else the default counts too much. */
+}
+
+/* Returns the next team whose spending must be subtracted, or 0. */
+static uint32_t next_exempt_team(struct admin_advice *a)
+{
+    const struct advice_exempt *e;
+    while ((e = exempt_at(a, a->n_subtracted)) != NULL) {
+        a->n_subtracted++;
+        if (e->team != 0)
+            return e->team;
+    }
+    return 0;
 }
 
 /* ---- adding up ---- */
@@ -165,15 +221,16 @@ static bool add_sum(struct admin_advice *a, const union admin_row *any)
         a->lacks_calls = true;
         return true;
     }
-    if (!counts_model(a, row->model))
+    if (!counts_model(a, row->model) || is_exempt(a, 0, name))
         return true;
+    const int64_t spent = a->n_subtracted > 0 ? -row->spent : row->spent;
     struct advice_spender *s = NULL;
     if (!row->other)
         s = is_for_each(a) ? add_spender(a, name) : spender_of(a, name);
     if (s)
-        s->spent += row->spent;
+        s->spent += spent;
     else if (is_for_each(a) && (row->other || name.n > 0))
-        a->left_out += row->spent;
+        a->left_out += spent;
     return true;
 }
 
@@ -184,7 +241,7 @@ static bool add_credit(struct admin_advice *a, const union admin_row *any)
     const struct proto_usage_row who = {.member = row->member, PROTO_USAGE_NAMES(X)};
 #undef X
     struct advice_spender *s = spender_of(a, name_in(a, &who));
-    if (s && counts_model(a, row->model))
+    if (s && counts_model(a, row->model) && !is_exempt(a, row->team, s->name))
         s->spent -= row->spent;
     return true;
 }
@@ -295,7 +352,7 @@ static bool tell_failure(struct admin_advice *a, const char *cause)
                    "--budget %u --count-spent'",
                    cause, (unsigned)a->number);
     } else {
-        const bool may_inherit = a->budget.team != 0 || a->budget.member != 0;
+        const bool may_inherit = (is_default(a) && a->budget.team != 0) || a->budget.member != 0;
         advice_say(a, a->out, "the budget %s what was spent before; the amount is not known: %s",
                    may_inherit ? "may ignore" : "ignores", cause);
     }
@@ -379,6 +436,11 @@ static bool after_window(struct admin_advice *a)
 {
     if (a->code != PROTO_OK)
         return tell_failure(a, advice_cause(a->code));
+    if (a->stage == WINDOW && a->budget.replaceable) {
+        a->stage = EXEMPT;
+        base_buf_init(&a->exempt, CORE_BUDGETS_MAX * sizeof(struct advice_exempt));
+        return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_budgets}, note_exempt);
+    }
     a->stage = SUMS;
     return ask_for_sums(a, has_one_name(a) ? as_counted(a, a->budget.selector) : proto_str_of(""));
 }
@@ -391,8 +453,14 @@ static bool after_sums(struct admin_advice *a)
     a->lacks_calls |= a->gap;
     if (next_spelling(a, &name))
         return ask_for_sums(a, name);
+    const uint32_t team = next_exempt_team(a);
+    if (team != 0) {
+        (void)ask_for_sums(a, proto_str_of(""));
+        a->question.usage.team = team;
+        return false;
+    }
     keep_top(a);
-    if (!a->count_spent && a->budget.team != 0 && total(a) > 0) {
+    if (!a->count_spent && is_default(a) && a->budget.team != 0 && total(a) > 0) {
         const struct proto_query counters = {.head.kind = PROTO_QUERY_member_budgets};
         a->stage = COUNTERS;
         return advice_ask(a, &counters, compare_counter);
@@ -420,7 +488,7 @@ bool advice_spent(struct admin_advice *a)
 {
     if (a->stage == BEGINS)
         return begin(a);
-    if (a->stage == WINDOW)
+    if (a->stage == WINDOW || a->stage == EXEMPT)
         return after_window(a);
     if (a->stage == SUMS)
         return after_sums(a);

@@ -48,6 +48,11 @@ struct advice_spender {
     int64_t spent;
 };
 
+struct advice_exempt {
+    uint32_t team;
+    struct proto_str name;
+};
+
 struct admin_advice {
     struct admin_task *task;
     const struct admin_operation *op;
@@ -98,8 +103,11 @@ struct admin_advice {
     /* ---- state of budget.c and member.c ---- */
     /* Bit i is set if the budget's model pattern i matches no model in the price catalogue. */
     uint32_t unmatched;
-    /* `replacing` counts the members' own budgets that replace the org's default budget for
-     * members. `stopped` counts a member's API keys or tokens that have stopped working. */
+    /* `capped` counts the narrower budgets that cannot reach their limits, because the `*` budget is
+     * no default. */
+    unsigned capped;
+    /* `replacing` counts the own budgets of members or names that replace the default.
+     * `stopped` counts a member's API keys or tokens that have stopped working. */
     unsigned replacing, stopped;
     uint8_t stop; /* `stop` says why the member's API keys have stopped (enum proto_key_stop). */
     unsigned made_keys; /* This counts the shared keys that a removed member has made. */
@@ -133,6 +141,10 @@ struct admin_advice {
     int64_t left_out;
     int64_t not_inherited; /* The spend in `spenders` that the counters of a team's default lack. */
     bool lacks_calls, lacks_credits;
+    /* This array has a struct advice_exempt for each team or name that a default does not count.
+     * The spending of the first `n_subtracted` has been asked for, to take it off `spenders`. */
+    struct base_buf exempt;
+    size_t n_subtracted;
 };
 
 /* ---- state.c ---- */
@@ -173,6 +185,17 @@ static inline bool advice_is_star(struct proto_str name)
 {
     return name.n == 1 && name.p[0] == '*';
 }
+/* Returns whether the budget is for one member or name. */
+static inline bool advice_is_own(const struct proto_budget_row *b)
+{
+    return b->subject != 0 || !advice_is_star(b->selector);
+}
+/* Returns whether `b` is for fewer members or names than the `*` budget `each`. */
+static inline bool advice_is_narrower(const struct proto_budget_row *b,
+                                      const struct proto_budget_row *each)
+{
+    return !advice_is_own(each) && (advice_is_own(b) || (b->team != 0 && each->team == 0));
+}
 /* Expands a struct proto_str to the two arguments that the format "%.*s" takes. */
 #define ADVICE_STR(s) (int)(s).n, (s).n > 0 ? (s).p : ""
 
@@ -199,10 +222,10 @@ bool advice_risk(struct admin_advice *a);
 bool advice_patterns(struct admin_advice *a);
 /* Names the known aliases of the budget's models that the budget does not count. */
 bool advice_aliases(struct admin_advice *a);
-/* Warns if the default budget for the org's members does not apply to a member, because that member
- * has a budget of their own. */
+/* Tells which defaults the budget replaces, and which budgets replace it. Warns if a `*` budget keeps
+ * a narrower budget from reaching its limit. */
 bool advice_defaults(struct admin_advice *a);
-/* Warns if a default was raised for a member whom it does not bind. */
+/* Warns if a default was raised for a member or name that it does not bind. */
 bool advice_raise(struct admin_advice *a);
 /* Warns if another budget leaves a member less than the one that was raised. */
 bool advice_binding(struct admin_advice *a);

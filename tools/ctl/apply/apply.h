@@ -49,7 +49,7 @@ struct apply {
     unsigned kept;            /* The number of records that only --prune would delete. */
     unsigned spared;          /* The number of keys' rules that --prune leaves alone. */
     uint32_t last_budget;     /* The highest number that a budget has had. */
-    bool has_team_defaults;   /* The file or the ledger has a default for the members of a team. */
+    struct org_record *of_teams; /* The budgets of the file and the ledger that have a team. */
     yyjson_mut_val *answers;  /* The answers that notices.c has asked for, by name. */
     struct admin_shelf shelf; /* The advice's cache of names. */
 };
@@ -76,9 +76,11 @@ struct org_record **apply_unnamed(struct apply *a, const struct org_record *r);
 struct org_record **apply_in_file(struct apply *a, const struct org_record *r);
 /* These return the head of the list of a subject's budgets. */
 struct org_record **apply_budgets_of(struct apply *a, const char *scope, const char *subject);
-struct org_record **apply_defaults_of(struct apply *a, const char *team);
+struct org_record **apply_defaults_of(struct apply *a, const char *scope, const char *team);
 struct org_record **apply_siblings(struct apply *a, const struct org_record *r);
 void apply_add_sibling(struct apply *a, struct org_record *budget);
+/* Returns whether the file or the ledger has a default in the scope of this budget. */
+bool apply_scope_has_default(struct apply *a, const struct org_record *budget);
 /* Returns the kind of record that is the subject of these values, or ORG_KINDS for none. */
 enum org_kind apply_subject_kind(yyjson_mut_val *values);
 void apply_index_close(struct apply *a);

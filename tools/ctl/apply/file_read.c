@@ -165,11 +165,12 @@ static bool check_subject(struct reader *in, const struct org_record *r)
         return refuse(in, org_line(r->entry, "scope"), "subject is missing: which %s", scope);
     if (!needs_subject && subject)
         return refuse(in, org_line(r->entry, "subject"), "the scope org takes no subject");
-    const bool is_default =
-        org_is(r->values, "scope", "member") && org_is(r->values, "subject", "*");
-    if (tree_text(r->values, "team") && !is_default)
+    const bool takes_team = org_is(r->values, "subject", "*") &&
+                            (org_is(r->values, "scope", "member") || org_has_named_scope(r));
+    if (tree_text(r->values, "team") && !takes_team)
         return refuse(in, org_line(r->entry, "team"),
-                      "team is only for the scope member with the subject \"*\"");
+                      "team is only for the scope member, customer, user, agent, env or session "
+                      "with the subject \"*\"");
     return true;
 }
 

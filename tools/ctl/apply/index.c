@@ -65,16 +65,26 @@ struct org_record **apply_budgets_of(struct apply *a, const char *scope, const c
     return apply_slot(a, "budgets %s %s", scope, subject);
 }
 
-struct org_record **apply_defaults_of(struct apply *a, const char *team)
+struct org_record **apply_defaults_of(struct apply *a, const char *scope, const char *team)
 {
-    return apply_slot(a, "defaults %s", team);
+    return apply_slot(a, "defaults %s %s", scope, team);
 }
 
 struct org_record **apply_siblings(struct apply *a, const struct org_record *r)
 {
     if (tree_text(r->values, "team"))
-        return apply_defaults_of(a, org_text(r->values, "team"));
+        return apply_defaults_of(a, org_text(r->values, "scope"), org_text(r->values, "team"));
     return apply_budgets_of(a, org_text(r->values, "scope"), org_text(r->values, "subject"));
+}
+
+static struct org_record **any_default(struct apply *a, const struct org_record *budget)
+{
+    return apply_slot(a, "any default %s", org_text(budget->values, "scope"));
+}
+
+bool apply_scope_has_default(struct apply *a, const struct org_record *budget)
+{
+    return *any_default(a, budget) != NULL;
 }
 
 void apply_add_sibling(struct apply *a, struct org_record *budget)
@@ -82,8 +92,14 @@ void apply_add_sibling(struct apply *a, struct org_record *budget)
     struct org_record **siblings = apply_siblings(a, budget);
     budget->sibling = *siblings;
     *siblings = budget;
-    if (budget->team)
-        a->has_team_defaults = true;
+    const bool is_for_each_member =
+        org_is(budget->values, "scope", "member") && org_is(budget->values, "subject", "*");
+    if (is_for_each_member || admin_is_true(budget->values, "default"))
+        *any_default(a, budget) = budget;
+    if (budget->team) {
+        budget->next_of_team = a->of_teams;
+        a->of_teams = budget;
+    }
 }
 
 enum org_kind apply_subject_kind(yyjson_mut_val *values)

@@ -64,6 +64,8 @@ static yyjson_mut_val *stricter_budget(struct apply *a, const struct apply_chang
     yyjson_mut_val *interim = yyjson_mut_val_mut_copy(a->doc, lower);
     if (!enforces(lower) || !enforces(higher))
         return interim;
+    if (!admin_is_true(higher, "default"))
+        tree_put(a->doc, interim, "default", yyjson_mut_false(a->doc));
     if (org_window_rank(higher) > org_window_rank(lower))
         org_set_text(a->doc, interim, "window", org_text(higher, "window"));
     tree_put(a->doc, interim, "models", models_of_both(a, change));
@@ -71,27 +73,27 @@ static yyjson_mut_val *stricter_budget(struct apply *a, const struct apply_chang
     return interim;
 }
 
-/* A member's own budget replaces the default budgets that have the same list of models, and a
+/* A subject's own budget replaces the default budgets that have the same list of models, and a
  * team's default replaces the org's. So adding a budget can lift a ceiling, and deleting one can bring
  * a ceiling back. A mark makes the lists differ, so that both budgets bind in the interim. Returns NULL
  * if no mark is needed. */
 static const char *mark_for(struct apply *a, const struct apply_change *change)
 {
     const struct org_record *r = change->record;
-    const bool has_defaults = a->has_team_defaults || *apply_budgets_of(a, "member", "*");
-    if (!org_is(r->values, "scope", "member") || !has_defaults)
+    if (!apply_scope_has_default(a, r))
         return NULL;
+    const bool is_own = !org_is(r->values, "subject", "*");
     const bool before = enforces(change->before), after = enforces(change->after);
     bool needs_mark = before && after && !org_same(change->before, change->after, "models");
     if (change->live && change->live->is_unfinished)
         needs_mark = true;
-    if ((r->subject || r->team) && before != after)
+    if ((is_own || r->team) && before != after)
         needs_mark = true;
     if (!needs_mark)
         return NULL;
     if (r->team)
         return APPLY_TEAM_MARK;
-    return r->subject ? APPLY_OWN_MARK : APPLY_DEFAULT_MARK;
+    return is_own ? APPLY_OWN_MARK : APPLY_DEFAULT_MARK;
 }
 
 void apply_add_mark(struct apply *a, yyjson_mut_val *models, const char *mark)

@@ -311,6 +311,8 @@ bool apply_lacks_spend(const struct org_record *budget)
     const struct org_record *owner = budget->subject ? budget->subject : budget->team;
     if (!budget->peer)
         return !owner || owner->number != 0;
+    if (admin_is_true(budget->peer->values, "default") && !admin_is_true(budget->values, "default"))
+        return true;
     return !org_same(budget->values, budget->peer->values, "models") ||
            !org_same(budget->values, budget->peer->values, "window");
 }

@@ -127,6 +127,7 @@ static struct proto_budget_row row_of(struct apply *a, const struct org_record *
         .scope = (uint8_t)proto_scope_parse(admin_text_of(budget->values, "scope")),
         .limit = org_limit(budget->values),
         .mode = PROTO_MODE_hard_block,
+        .replaceable = admin_is_true(budget->values, "default"),
         .downgrade_to = admin_text_of(budget->values, "downgrade_to")};
     if (org_is(budget->values, "mode", "alert_only"))
         row.mode = PROTO_MODE_alert_only;
@@ -149,29 +150,30 @@ static struct proto_budget_row row_of(struct apply *a, const struct org_record *
     return row;
 }
 
-static void answer_with_budget(struct apply *a, struct admin_task *t, const struct org_record *r)
+static void answer_with_budget(struct apply *a, struct admin_task *t, const struct org_record *put,
+                               const struct org_record *r)
 {
-    if (apply_is_final(a, r) && org_is(r->values, "scope", "member"))
+    if (apply_is_final(a, r) && org_same(r->values, put->values, "scope"))
         (void)t->on_row(t, &(union admin_row){.budgets = row_of(a, r)});
 }
 
-/* A default is compared with all members' budgets, and a member's budget with the defaults. */
+/* A `*` budget is compared with all budgets of its scope, and an own budget with the `*` budgets. */
 static void answer_with_budgets(struct apply *a, struct admin_task *t, const struct org_record *put)
 {
-    if (!put->subject) {
+    if (org_is(put->values, "subject", "*")) {
         ORG_EACH (r, &a->live, ORG_BUDGET)
-            answer_with_budget(a, t, r);
+            answer_with_budget(a, t, put, r);
         ORG_EACH (r, &a->wanted, ORG_BUDGET)
-            answer_with_budget(a, t, r);
+            answer_with_budget(a, t, put, r);
         return;
     }
-    for (const struct org_record *r = *apply_budgets_of(a, "member", "*"); r; r = r->sibling)
-        answer_with_budget(a, t, r);
-    const char *team = org_text(put->subject->row, "team_name");
-    for (const struct org_record *r = *apply_defaults_of(a, team); r; r = r->sibling)
-        answer_with_budget(a, t, r);
+    const char *scope = org_text(put->values, "scope");
+    for (const struct org_record *r = *apply_budgets_of(a, scope, "*"); r; r = r->sibling)
+        answer_with_budget(a, t, put, r);
+    for (const struct org_record *r = a->of_teams; r; r = r->next_of_team)
+        answer_with_budget(a, t, put, r);
     for (const struct org_record *r = *apply_siblings(a, put); r; r = r->sibling)
-        answer_with_budget(a, t, r);
+        answer_with_budget(a, t, put, r);
 }
 
 static void answer_with_member(struct admin_task *t, const struct org_record *member)

@@ -63,6 +63,7 @@ struct org_record {
     struct org_record *team;    /* The team of a key, member or default for members, or NULL. */
     struct org_record *peer;    /* The same record on the other side, or NULL. */
     struct org_record *sibling; /* The next budget or limit of the same subject, on either side. */
+    struct org_record *next_of_team; /* The next budget that has a team. */
     struct org_record
         *successor;         /* The file's budget that has this one's name, for another subject. */
     bool has_twin;          /* Another record of the ledger has the same name. */
@@ -114,6 +115,8 @@ unsigned org_window_rank(yyjson_mut_val *budget);
 yyjson_mut_val *org_models(yyjson_mut_doc *doc, yyjson_mut_val *list);
 /* Returns a value as one line of text. */
 const char *org_show(yyjson_mut_doc *doc, yyjson_mut_val *value);
+/* Returns whether the rule is for a name that callers send, or for each such name. */
+bool org_has_named_scope(const struct org_record *r);
 /* Returns scope and subject, as `team "research"`. */
 const char *org_whose(yyjson_mut_doc *doc, const struct org_record *r);
 /* Returns the words that identify a record, as `rate limit of team "research"`. */

@@ -101,12 +101,18 @@ const char *org_show(yyjson_mut_doc *doc, yyjson_mut_val *value)
     return shown;
 }
 
+bool org_has_named_scope(const struct org_record *r)
+{
+    return proto_scope_is_named(proto_scope_parse(admin_text_of(r->values, "scope")));
+}
+
 const char *org_whose(yyjson_mut_doc *doc, const struct org_record *r)
 {
     if (org_is(r->values, "scope", "org"))
         return "the organisation";
     if (tree_text(r->values, "team"))
-        return tree_print(doc, "each member of team \"%s\"", org_text(r->values, "team"));
+        return tree_print(doc, "each %s of team \"%s\"", org_text(r->values, "scope"),
+                          org_text(r->values, "team"));
     return tree_print(doc, "%s \"%s\"", org_text(r->values, "scope"),
                       org_text(r->values, "subject"));
 }

@@ -27,6 +27,7 @@ static const struct org_field budget[] = {
     {"scope", NULL, NULL},
     {"subject", "", &name},
     {"team", "", &name},
+    {"default", "no", NULL},
     {"window", "monthly", NULL},
     {"limit", "unlimited", &limit},
     {"models", "*", &models},

@@ -183,6 +183,10 @@ void cells_of_budget(const struct screen *s, yyjson_mut_val *row)
     remark_on(s, row, "set aside:", "set_aside");
     remark_on(s, row, "written off:", "written_off");
     remark_on(s, row, "only for", "models");
+    if (value_is_set(row, "replaced_by"))
+        remark_on(s, row, "replaced by budget", "replaced_by");
+    else if (admin_is_true(row, "default"))
+        remark(s, row, "default");
     if (!is(row, "mode", "hard_block"))
         remark_on(s, row, "mode", "mode");
     put(s, row, "limit", cells_limit(s, row));

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defaults for each customer, user, agent, environment and session, and the budgets that replace them.
+// The official SDK calls through two edges. Each test has its own org.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import test, { after } from 'node:test';
+import { Cluster } from './lib/cluster.mjs';
+import { Port } from './lib/port.mjs';
+import { run } from './lib/process.mjs';
+import { screenOf } from './lib/terminal.mjs';
+import { Tenant, chat, importPrices, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const cluster = await Cluster.start({ after }, { nodes: 1, edges: 2 });
+const price = priced({ input_cost_per_request: '0.06' });
+await importPrices(cluster, { flat: price, other: price });
+
+/** Returns an org with the teams `chat` and `search`, and a key for each team. */
+async function makeOrg(name) {
+    const org = await Tenant.create(cluster, name, { deposit: '100' });
+    const keys = {};
+    for (const team of ['chat', 'search']) {
+        await org.ctl('team', 'create', '--name', team);
+        keys[team] = (await org.key(team, '--team', team)).api_key;
+    }
+    const put = (subject, limit, ...args) => org.ctl('budget', 'put', '--scope', 'customer', '--subject', subject, '--limit', limit, ...args);
+    const show = (budget, customer) => org.ctl('budget', 'show', '--budget', String(budget), '--name', customer);
+    return { org, keys, put, show };
+}
+
+/** Makes `n` calls of $0.06 at once. Returns how many were served; all others must get 402. */
+async function served(org, key, user, n = 20) {
+    const edges = [1, 2].map((edge) => cluster.openai(edge, key, { maxRetries: 0 }));
+    const calls = await Promise.allSettled(Array.from({ length: n }, (_, i) => edges[i % 2].chat.completions.create(chat('flat', { user }))));
+    const refusals = calls.filter(({ status }) => status === 'rejected');
+    assert.deepEqual(refusals.filter(({ reason }) => reason.status !== 402), []);
+    await org.quiet();
+    return n - refusals.length;
+}
+
+const reported = (org, calls) => until('the calls in the usage store', async () => (await org.ctl('calls')).calls.filter((call) => call.spent_nanos > 0).length === calls);
+
+test('F115_a_paying_customer_gets_more_than_the_default_and_each_product_has_its_own', async () => {
+    const { org, keys, put, show } = await makeOrg('tiers');
+    const free = (await put('*', '0.10', '--window', 'daily', '--default', 'yes')).budget;
+    assert.equal(await served(org, keys.search, 'vip'), 1);
+    assert.equal((await show(free, 'vip')).state, 'refusing');
+
+    const paid = await put('vip', '0.60');
+    assert.match(paid.notice, new RegExp(`for this customer it replaces the default, budget ${free} \\(daily\\)\nno daily limit is left`));
+    assert.deepEqual(await Promise.all([served(org, keys.search, 'vip'), served(org, keys.search, 'ann')]), [10, 1]);
+    const replaced = await show(free, 'vip');
+    assert.deepEqual([replaced.spent, replaced.replaced_by, replaced.state], ['0.06', paid.budget, undefined]);
+    assert.deepEqual((await org.ctl('budget', 'list', '--at-risk')).budgets.filter((row) => row.budget === free && row.name === 'vip'), []);
+    assert.match((await org.ctl('budget', 'raise', '--budget', String(free), '--name', 'vip', '--by', '1')).notice, /no effect now: for this customer/);
+
+    const ofChat = await put('*', '0.20', '--window', 'daily', '--team', 'chat', '--default', 'yes');
+    assert.match(ofChat.notice, /for this team's customers it replaces the default/);
+    assert.deepEqual([await served(org, keys.chat, 'bo'), await served(org, keys.search, 'bo'), await served(org, keys.chat, 'vip')], [3, 1, 0]);
+    assert.match(await screenOf(org, 'budget list'), /each customer of chat/);
+});
+
+test('F115_budget_put_warns_of_a_budget_for_each_name_that_still_binds', async () => {
+    const { org, keys, put } = await makeOrg('unmarked');
+    const each = (await put('*', '0.10')).budget;
+    assert.match((await put('vip', '5')).notice, new RegExp(`budget ${each} still limits each customer to \\$0.10 .*--budget ${each} --default yes`));
+    assert.doesNotMatch((await put('poor', '0.05')).notice, /still limits/);
+    assert.equal(await served(org, keys.chat, 'vip'), 1);
+    assert.match((await org.ctl('budget', 'put', '--budget', String(each), '--limit', '0.11')).notice, /also binds where a narrower one allows more \(1 does\)/);
+    await org.ctl('budget', 'put', '--budget', String(each), '--default', 'yes');
+    assert.equal(await served(org, keys.chat, 'vip'), 20);
+
+    assert.match((await put('watched', '5', '--mode', 'alert_only')).notice, /only alerts does not replace it/);
+    assert.match((await put('picky', '5', '--models', 'flat')).notice, /only a budget for the same models can replace it/);
+    assert.deepEqual([await served(org, keys.chat, 'watched'), await served(org, keys.chat, 'picky')], [1, 1]);
+    await assert.rejects(put('ann', '1', '--default', 'yes'), /--default is only for the scope customer/);
+    await assert.rejects(put('ann', '1', '--team', 'chat'), /--team is only for the scope member, customer/);
+});
+
+test('F115_count_spent_adds_only_the_calls_that_a_default_counts', async () => {
+    const { org, keys, put, show } = await makeOrg('counted');
+    await Promise.all([served(org, keys.chat, 'ann', 3), served(org, keys.search, 'ann', 2), served(org, keys.search, 'vip', 1)]);
+    await reported(org, 6);
+    await put('vip', '5');
+    const ofChat = (await put('*', '1', '--team', 'chat', '--count-spent')).budget;
+    const ofOrg = (await put('*', '1', '--default', 'yes', '--count-spent')).budget;
+    const counters = await Promise.all([show(ofChat, 'ann'), show(ofOrg, 'ann'), show(ofOrg, 'vip')]);
+    assert.deepEqual(counters.map(({ spent }) => spent), ['0.18', '0.12', '0.00']);
+});
+
+test('F115_an_org_file_has_defaults_and_a_teams_budget_for_each_name', async () => {
+    const { org, keys } = await makeOrg('file');
+    const file = `${cluster.dir}/tiers.json`;
+    const apply = (budgets) => {
+        writeFileSync(file, JSON.stringify({ version: 2, budgets }));
+        return org.ctl('apply', file, '--prune');
+    };
+    const free = { name: 'free', scope: 'customer', subject: '*', window: 'daily', limit: '0.10' };
+    const others = [
+        { name: 'of chat', scope: 'customer', subject: '*', team: 'chat', default: true, window: 'daily', limit: '0.20' },
+        { name: 'of chats', scope: 'agent', subject: '*', team: 'chat', window: 'daily', limit: '9.00' },
+        { name: 'vip', scope: 'customer', subject: 'vip', window: 'daily', limit: '5.00' },
+    ];
+    assert.match((await apply([free, ...others])).changes.at(-1).notes.join(), /still limits each customer to \$0.10/);
+    for (const budgets of [[{ ...free, default: true }, ...others], [free, ...others], [{ ...free, default: true }, ...others]]) {
+        assert.equal((await apply(budgets)).changes.length, 1);
+        assert.deepEqual((await org.ctl('export')).budgets, budgets);
+    }
+    assert.deepEqual([await served(org, keys.chat, 'vip'), await served(org, keys.chat, 'ann')], [20, 3]);
+    await assert.rejects(apply([{ ...others[2], default: true }]), /default is only for the scope customer/);
+});
+
+test('F115_old_programs_keep_their_columns_and_change_no_default', async (t) => {
+    const { org, put } = await makeOrg('old');
+    const plain = (await put('*', '1')).budget, marked = (await put('*', '2', '--default', 'yes')).budget;
+    const ofChat = (await put('*', '3', '--team', 'chat')).budget;
+    const old = Object.assign(await Port.open(t, cluster), { level: 19 });
+    const cred = (await org.ctl('token', 'create', '--label', 'admin', '--role', 'admin')).admin_token;
+    const results = await old.batch([marked, ofChat, plain].map((budget) => ['budget_delete', { cred }, { budget }]));
+    assert.deepEqual(results.map(({ code }) => code), ['MALFORMED', 'MALFORMED', 'OK']);
+    for (const args of [['list'], ['list', '--csv']]) {
+        const { stdout } = await run(cluster.program('holdfastctl'), ['budget', ...args, '--org', org.org, '--config', cluster.dir], { env: cluster.env });
+        assert.match(stdout, /^budget/i);
+        assert.doesNotMatch(stdout.split('\n')[0], /default/i);
+    }
+});
