@@ -17,6 +17,10 @@ enum {
     ALL_TURNS_BIT = 1, /* The response has had all earlier reasoning. */
     SEARCH_BIT = 1,    /* The interaction could use Google's Search. */
     MAPS_BIT = 2,      /* The same for Maps. Only a context without a bound has this flag. */
+    /* Such a context needs no model, so its other bits can have a rough size. 0: it is unknown. */
+    ROUGH_SHIFT = 2,
+    ROUGH_MAX = (1 << (MODEL_BITS - ROUGH_SHIFT)) - 1,
+    ROUGH_UNIT_TOKENS = 1024,
 };
 _Static_assert(CONTEXT_TOKENS_MAX == UINT32_MAX >> MODEL_BITS, "a context has 32 bits");
 
@@ -45,6 +49,24 @@ static uint32_t context_with(const struct edge_exchange *x, int64_t tokens)
 static bool has_bound(uint32_t context)
 {
     return context != 0 && context >> MODEL_BITS != CONTEXT_TOKENS_MAX;
+}
+
+/* An edge that does not know rough sizes holds the window for the result. */
+static uint32_t rough_context(int64_t tokens)
+{
+    const uint32_t context = (uint32_t)CONTEXT_TOKENS_MAX << MODEL_BITS;
+    const int64_t units = howmany(tokens, ROUGH_UNIT_TOKENS);
+    if (units > ROUGH_MAX)
+        return context;
+    return context | (uint32_t)units << ROUGH_SHIFT;
+}
+
+/* Returns the most tokens that the context stands for, or 0 if they are unknown. */
+static int64_t tokens_of(uint32_t context)
+{
+    if (has_bound(context))
+        return context >> MODEL_BITS;
+    return (int64_t)(context >> ROUGH_SHIFT & ROUGH_MAX) * ROUGH_UNIT_TOKENS;
 }
 
 static uint32_t stated_context(const struct edge_exchange *x, struct proto_str id)
@@ -142,9 +164,10 @@ uint32_t exchange_answer_context(const struct edge_exchange *x)
         return stated_context(x, proto_str_of(call->previous));
     if (!x->money.bound.tells_context)
         return 0;
-    uint32_t context = context_with(x, size_when_signed(x));
+    const int64_t tokens = size_when_signed(x);
+    uint32_t context = context_with(x, tokens);
     if (call->parts.by_maps || (call->parts.by_search && context == 0))
-        context = (uint32_t)CONTEXT_TOKENS_MAX << MODEL_BITS;
+        context = rough_context(tokens);
     if (call->parts.by_search)
         context |= SEARCH_BIT;
     if (call->parts.by_maps)
@@ -270,12 +293,13 @@ static bool add_context(const struct edge_exchange *x, struct proto_str id, int6
     uint32_t context = known_size(x, tag_of(id));
     if (context == 0)
         context = stated_context(x, id);
-    if (!has_bound(context) || (r->call.all_turns && (context & ALL_TURNS_BIT) == 0))
+    if (tokens_of(context) == 0 || (r->call.all_turns && (context & ALL_TURNS_BIT) == 0))
         return false;
-    const bool same_model = (context ^ model_bits(x)) % (1U << MODEL_BITS) <= ALL_TURNS_BIT;
+    const bool same_model =
+        has_bound(context) && (context ^ model_bits(x)) % (1U << MODEL_BITS) <= ALL_TURNS_BIT;
     if (!same_model && strstr(edge_route_model(r->route, r->call.model), "gpt-4o-mini") != NULL)
         return false;
-    *tokens += (int64_t)(context >> MODEL_BITS) * (same_model ? 1 : OTHER_MODEL_FACTOR);
+    *tokens += tokens_of(context) * (same_model ? 1 : OTHER_MODEL_FACTOR);
     return true;
 }
 
