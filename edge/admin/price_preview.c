@@ -94,8 +94,8 @@ static void warn_of_name(struct admin_call *c, const struct prices *old, const c
         const char *provider = targets->providers[i].name;
         (void)snprintf(both, sizeof both, "%s/%s", provider, model);
         if (prices_find(old, proto_str_of(both)) != NULL)
-            warn(c, "Calls to %s are charged by the row %s, which keeps its price.", provider,
-                 both);
+            warn(c, PRICE_OTHER_ROW "%s are charged by the row %s, which keeps its price.",
+                 provider, both);
     }
 }
 

@@ -73,8 +73,11 @@ enum prices_origin prices_origin_of(const struct edge_prices *prices, const stru
 
 bool prices_has_stand_in(const struct edge_prices *prices, const struct edge_price *row)
 {
-    char name[sizeof PRICES_STAND_IN + PROTO_NAME_MAX];
+    char name[sizeof PRICES_STAND_IN PRICES_FOUNDRY + PROTO_NAME_MAX];
     (void)snprintf(name, sizeof name, PRICES_STAND_IN "%s", row->model);
+    if (edge_prices_find(prices, name) != NULL)
+        return true;
+    (void)snprintf(name, sizeof name, PRICES_STAND_IN PRICES_FOUNDRY "%s", row->model);
     return edge_prices_find(prices, name) != NULL;
 }
 

@@ -13,6 +13,8 @@ enum { PRICE_OLD_DAYS = 60 }; /* The operator is told of prices that are older. 
 
 /* The edge's warning begins so if a provider's figure beats a new price. holdfastctl looks for it. */
 #define PRICE_REPORTED "The reported cost of "
+/* The same if the row PROVIDER/MODEL comes before the new price. */
+#define PRICE_OTHER_ROW "Calls to "
 
 /* Returns the plural name of a unit that is priced per item, such as "requests". Returns NULL for
  * units such as tokens, which are priced per million. */

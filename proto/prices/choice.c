@@ -110,7 +110,9 @@ struct prices_found prices_resold_row(const struct prices_lookup *l, const struc
         return none;
     /* The row azure/MODEL comes before azure_ai/MODEL, unless the provider has that name. */
     const char *model = base_after(general, PRICES_FOUNDRY);
-    if (model == NULL || strcmp(t->provider, "azure_ai") == 0)
+    if (model != NULL && strcmp(t->provider, "azure_ai") == 0)
+        return find_by_kind(l, t, general);
+    if (model == NULL)
         model = general;
     const struct prices_found stand_in = find_joined(l, proto_str_of(PRICES_STAND_IN), "", model);
     if (stand_in.row != NULL && find_joined(l, proto_str_of(PRICES_AZURE), "", model).row == NULL)

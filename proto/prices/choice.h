@@ -13,7 +13,8 @@
 #define PRICES_FOUNDRY "azure_ai/"
 /* If the row azure/MODEL would rename calls, `price update` keeps its prices in a *stand-in* with
  * this prefix. A stand-in prices calls without naming them. It also tells an edge that the general
- * row has a list price. Ledgers contain the prefix, so it must not change. */
+ * row has a list price. The stand-in of azure_ai/MODEL keeps that prefix after this one, and only
+ * tells the latter. Ledgers contain the prefix, so it must not change. */
 #define PRICES_STAND_IN "at_azure/"
 
 /* A row of the caller's catalogue. All fields are zero if there is none. */

@@ -134,6 +134,29 @@ test("a provider of kind azure under another name keeps Azure's price when the v
     assert.equal(await chargedFor(model), 1.5);
 });
 
+test("a model with only a Foundry row keeps that price when the vendor's price falls", async () => {
+    const model = 'claude-haiku-4-5', foundry = `azure_ai/${model}`;
+    await azure.ctl('provider', 'route', model, '--to', 'west');
+    azure.key = (await azure.ctl('key', 'create', '--org', azure.stands.org, '--models', model)).api_key;
+    await update({ [foundry]: 2 });
+    assert.equal(await chargedFor(model), 2);
+    await update({ [model]: 0.9, [foundry]: 2 });
+    assert.deepEqual(await Promise.all(Array.from({ length: 20 }, () => chargedFor(model))), Array(20).fill(2));
+    await azure.ctl('price', 'set', foundry, '--input', '5', '--output', '20');
+    assert.equal(await chargedFor(model), 5);
+    await azure.ctl('price', 'set', model, '--input', '1.5', '--output', '6');
+    assert.equal(await chargedFor(model), 1.5);
+});
+
+test("price set warns if a provider's own row comes before the new price", async () => {
+    const warningsOf = async (row) => (await azure.ctl('price', 'set', row, '--input', '1', '--output', '4')).warnings ?? [];
+    await azure.ctl('provider', 'add', 'perplexity', ...azure.access, '--models', 'perplexity/sonar');
+    const isOfRow = (warning) => warning.includes('charged by the row');
+    assert.deepEqual((await warningsOf('perplexity/perplexity/sonar')).filter(isOfRow), []);
+    assert.deepEqual((await warningsOf('perplexity/sonar')).filter(isOfRow),
+        ['Calls to perplexity are charged by the row perplexity/perplexity/sonar, which keeps its price.']);
+});
+
 test('usage --model finds the calls of a routing suffix from before and after the level renamed it', async () => {
     const [m, model] = [openrouter, 'openai/gpt-4o:nitro'];
     const usageOf = (...filter) => m.ctl('usage', '--org', m.stands.org, ...filter);

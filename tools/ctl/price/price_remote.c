@@ -45,7 +45,7 @@ int price_remote(struct ctl *c, const struct args *a, yyjson_mut_val *body)
 
 /* Only an edge knows the providers, and its preview of any price has the warning. The request gets a
  * context of its own, so that no failure and no answer reaches the command's output. */
-void price_warn_of_reported(struct ctl *c, const char *model)
+void price_warn_if_beaten(struct ctl *c, const char *model)
 {
     yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
     if (!doc)
@@ -62,7 +62,8 @@ void price_warn_of_reported(struct ctl *c, const char *model)
     if (provider_open(&aside) == CTL_OK)
         (void)ctl_remote_change(&aside, "/admin/v1/price/set", body);
     JSON_EACH (warning, yyjson_mut_obj_get(aside.out, "warnings"))
-        if (base_starts_with(admin_text(warning).p, PRICE_REPORTED))
+        if (base_starts_with(admin_text(warning).p, PRICE_REPORTED) ||
+            base_starts_with(admin_text(warning).p, PRICE_OTHER_ROW))
             price_warn(c, "%s", admin_text(warning).p);
     ctl_close(&aside);
     yyjson_mut_doc_free(doc);

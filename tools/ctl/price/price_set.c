@@ -225,7 +225,7 @@ static void advise_set(struct ctl *c, const struct price_change *change)
         price_notice(c, "no budget limits tokens that cost $0; a limit of calls or tokens does");
     if (strchr(s->model, '*'))
         price_warn(c, "* is no pattern here: only a model named %s gets this price", s->model);
-    price_warn_of_reported(c, s->model);
+    price_warn_if_beaten(c, s->model);
 }
 
 static int set_by_url(struct ctl *c, const struct setting *s)

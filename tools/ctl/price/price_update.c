@@ -40,7 +40,7 @@ struct update {
     struct price_providers providers; /* empty for a new provider, which gets all its rows */
     struct prices catalogue, built_in;
     struct prices openrouter; /* OpenRouter's list, if its rows were added to the catalogue */
-    struct prices stand_ins;  /* the catalogue's rows azure/MODEL, named as their stand-ins */
+    struct prices stand_ins;  /* the catalogue's rows for Azure, named as their stand-ins */
     struct left *left;        /* has room for each row of the catalogue, and each stand-in */
     uint32_t n_left;
     struct prices of_vendors; /* built-in rows with the prices of their vendors' waiting rows */
@@ -337,6 +337,8 @@ static int name_stand_ins(struct update *u)
     for (uint32_t i = 0; !error && i < u->catalogue.n_rows; i++) {
         struct proto_price row = u->catalogue.rows[i].price;
         const char *model = base_after(row.model.p, PRICES_AZURE);
+        if (base_starts_with(row.model.p, PRICES_FOUNDRY))
+            model = row.model.p;
         char name[PROTO_NAME_MAX + 1];
         if (!model || snprintf(name, sizeof name, PRICES_STAND_IN "%s", model) > PROTO_NAME_MAX)
             continue;
@@ -351,6 +353,15 @@ static struct proto_str model_of_stand_in(struct proto_str name)
 {
     const uint32_t prefix = (uint32_t)strlen(PRICES_STAND_IN);
     return (struct proto_str){name.p + prefix, name.n - prefix};
+}
+
+static struct proto_str general_row_of(struct proto_str stand_in)
+{
+    const struct proto_str model = model_of_stand_in(stand_in);
+    const uint32_t prefix = (uint32_t)strlen(PRICES_FOUNDRY);
+    if (!base_starts_with(model.p, PRICES_FOUNDRY))
+        return model;
+    return (struct proto_str){model.p + prefix, model.n - prefix};
 }
 
 /* Returns the row that `stand_in` is for, if that row waits only because it would rename calls. */
@@ -375,7 +386,7 @@ static bool costs_the_same(const struct proto_price *a, const struct proto_price
 static bool looks_like_own_price(const struct update *u, struct proto_str stand_in,
                                  const struct prices *active, const struct prices *taken)
 {
-    const struct proto_str model = model_of_stand_in(stand_in);
+    const struct proto_str model = general_row_of(stand_in);
     const struct proto_price *at_azure = prices_find(&u->stand_ins, stand_in);
     const struct proto_price *listed = prices_find(&u->catalogue, model);
     const struct proto_price *built_in = prices_find(&u->built_in, model);
