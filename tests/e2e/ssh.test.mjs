@@ -290,7 +290,10 @@ test('F101_a_repeated_command_finishes_an_interrupted_one', { skip }, async (t) 
         assert.match(said, /the node listens on 127.0.0.1. The edge still serves other machines/);
         assert.match(said, /new UUID.*add-edge --host EDGE --node-host THIS_MACHINE --ssh/);
         assert.doesNotMatch(await first.sh('cat /etc/holdfast/node.conf'), /^copied/m);
-        assert.match(show((await first.type(`${ADD_EDGE} --node-host 10.0.0.1`)).stdout), /restarting edge-11 .*are renewed.*edge-11 is in the cluster/s);
+        const invocation = () => fourth.sh('systemctl show -P InvocationID holdfast-edge');
+        const before = await invocation();
+        assert.match(show((await first.type(`${ADD_EDGE} --node-host 10.0.0.1`)).stdout), /giving edge-11 .*are renewed.*edge-11 is in the cluster/s);
+        assert.equal(await invocation(), before, 'the edge hands over, and is not restarted');
         await fourth.sh('openssl verify -CAfile /etc/holdfast/certs/web-ca.crt -verify_hostname llm.example.test /etc/holdfast/certs/edge-11-web.crt');
         await assertServes(fourth);
     });

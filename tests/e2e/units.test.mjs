@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
+import { root } from './lib/place.mjs';
 import { oldPrograms } from './lib/released.mjs';
 import { bootMachines, whyNoMachines } from './lib/ssh-machines.mjs';
 import { until } from './lib/wait.mjs';
@@ -88,12 +89,28 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         const finish = await haltStream();
         await machine.sh('holdfastctl expose --host 10.0.0.1 && holdfastctl expose --off');
         await finish();
-        await machine.sh('holdfastctl add-edge --host 10.0.0.4 --node-host 10.0.0.1 --out /srv && systemctl restart holdfast-ledger');
+        assert.match(await machine.sh('holdfastctl add-edge --host 10.0.0.4 --node-host 10.0.0.1 --out /srv --json && systemctl restart holdfast-ledger'),
+            /systemctl reload holdfast-edge/);
         const waiting = await machine.start(['curl', '-sv', 'http://127.0.0.1:7406/v1/chat/completions', '-H', `Authorization: Bearer ${key}`,
             '--json', JSON.stringify(CHAT)]);
         await waiting.waitLine(/^> POST/);
         await machine.sh('systemctl reload holdfast-edge');
         assert.equal((await waiting.waitLine(/^< HTTP\S+ (\d+)/))[1], '200');
+    });
+
+    await t.test("the package's script announces only what policy-rc.d allows", async () => {
+        machine.put(join(root, 'tools/packaging/debian/postinst'), '/srv/postinst');
+        const upgradeWith = (policy) => machine.sh(`mkdir -p /srv/policy/usr/sbin && cd /srv/policy/usr/sbin
+            printf '#!/bin/sh\\nexit ${policy}\\n' >policy-rc.d && chmod +x policy-rc.d
+            sed 's,path=/usr/bin/,,; s,/usr/bin/,/opt/holdfast/bin/,' /srv/postinst | DPKG_ROOT=/srv/policy sh -s configure 2>&1`);
+        const before = await mainPid();
+        await machine.sh(REPLACE_PROGRAM);
+        const said = await upgradeWith(101);
+        assert.doesNotMatch(said, /Upgrading|Restarting/);
+        assert.match(said, /holdfast-edge.service still runs the previous version, because policy-rc.d/);
+        assert.equal(await mainPid(), before);
+        assert.match(await upgradeWith(0), /Upgrading holdfast-edge/);
+        assert.notEqual(await mainPid(), before);
     });
 
     await t.test('a wrapper that clears the environment still starts', async () => {
@@ -108,6 +125,10 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
             assert.equal(await mainPid(), before);
             await machine.sh('holdfastctl expose --host 10.0.0.1 && holdfastctl expose --off');
             assert.notEqual(await mainPid(), before);
+            await machine.sh('cp -a /etc/holdfast /srv/before-grow');
+            const { next } = JSON.parse(await machine.sh('holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --out /srv/grown --json'));
+            await machine.sh('cp -a /srv/before-grow/. /etc/holdfast');
+            assert.match(next[0], /systemctl restart holdfast-edge holdfast-ledger$/);
         } finally {
             await machine.sh(`rm ${dropIns}/wrapper.conf && systemctl daemon-reload`);
         }

@@ -8,7 +8,9 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#define INSTALL_ADVICE "put this file in the place of every vault.key, and restart those edges\n"
+#define INSTALL_ADVICE                                                                             \
+    "put this file in the place of every vault.key, and reload those edges; restart one that "     \
+    "cannot hand over\n"
 #define OLD_KEY_ADVICE                                                                             \
     "if this is the old key, you are done; the next steps are only for a new key\n"
 #define NEW_KEY_ADVICE                                                                             \

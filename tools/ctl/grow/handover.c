@@ -232,18 +232,22 @@ void handover_step(struct ctl *c, yyjson_mut_val *next, const char *text)
 
 void handover_step_restart(struct ctl *c, yyjson_mut_val *next, const struct place *p)
 {
-    if (units_active(p))
+    if (!units_active(p))
+        handover_step(c, next, "Here: stop 'holdfastctl run', and start it again");
+    else if (!units_edge_can_hand_over())
+        handover_step(c, next, "Here: sudo systemctl restart holdfast-edge holdfast-ledger");
+    else
         handover_step(c, next,
                       "Here: sudo systemctl restart holdfast-ledger && "
                       "sudo systemctl reload holdfast-edge");
-    else
-        handover_step(c, next, "Here: stop 'holdfastctl run', and start it again");
 }
 
 void handover_step_update_edges(struct ctl *c, yyjson_mut_val *next, const struct place *p)
 {
     const struct disk_path step = disk_format(
-        "Copy %s/cluster.conf to each edge that you added earlier, and reload that edge", p->dir);
+        "Copy %s/cluster.conf to each edge that you added earlier, and reload that edge. Restart "
+        "one that cannot hand over",
+        p->dir);
     handover_step(c, next, step.text);
 }
 

@@ -196,7 +196,7 @@ static int renew(struct ssh_edge *e)
     static const char install[] =
         "cd " CTL_CONF_SYSTEM_DIR "; action=try-reload-or-restart; "
         "for new in \"$1\"/*; do [ -e \"$new\" ] || continue; file=${new##*/}; "
-        "if [ $file = cluster.conf ]; then action=try-restart; drop=d; "
+        "if [ $file = cluster.conf ]; then drop=d; " UNITS_CAN_HAND_OVER " || action=try-restart; "
         "else file=certs/$file; drop='" PEM_LINES "d'; renewed=yes; fi; "
         "cp -p $file $file.next; { cat \"$new\"; sed \"$drop\" $file; } >$file.next; "
         "sync $file.next; mv $file.next $file; done; "
@@ -206,7 +206,7 @@ static int renew(struct ssh_edge *e)
     if (rv != CTL_OK)
         return rv;
     if (e->machine.missed_restore)
-        ssh_say(c, e->host, "restarting %s with the restored cluster.conf", name_of(e).text);
+        ssh_say(c, e->host, "giving %s the restored cluster.conf", name_of(e).text);
     rv = ssh_run(&e->machine.ssh, "update the edge",
                  &(struct ssh_script){install, .as_root = true, .archive = e->machine.archive});
     if (rv != CTL_OK)

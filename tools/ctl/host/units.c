@@ -6,7 +6,6 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/file.h"
-#include "proto/base/hand_over.h"
 #include "proto/base/str.h"
 #include "tools/ctl/host/child.h"
 
@@ -189,15 +188,9 @@ static int restart_both(struct ctl *c)
     return start_units(c, argv, &argv[2]);
 }
 
-/* The edge must have the socket of edge/handover/channel.c. Its unit must ask for a hand-over, which
- * it does not do if a drop-in replaces ExecStart. */
-static bool edge_can_hand_over(void)
+bool units_edge_can_hand_over(void)
 {
-    static const char script[] =
-        "grep -q \"@holdfast-edge/[0-9]*/$(systemctl show -P MainPID $0)\\$\" /proc/net/unix && "
-        "systemctl show -P ExecReload $0 | grep -q " HAND_OVER_VARIABLE " && "
-        "[ $(systemctl cat $0 | grep -c ^ExecStart=) = 1 ]";
-    const char *const argv[] = {"sh", "-c", script, UNITS_EDGE, NULL};
+    const char *const argv[] = {"sh", "-c", UNITS_CAN_HAND_OVER, NULL};
     char said[CHILD_TAIL_MAX];
     return child_run(argv, (struct child_user){0}, said) == 0;
 }
@@ -220,7 +213,7 @@ static int reload_edge(struct ctl *c)
 
 int units_apply(struct ctl *c, bool with_node)
 {
-    const bool can_hand_over = edge_can_hand_over();
+    const bool can_hand_over = units_edge_can_hand_over();
     if (!can_hand_over && with_node)
         return restart_both(c);
     if (!can_hand_over)

@@ -6,6 +6,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_HOST_UNITS_H
 #define HOLDFAST_TOOLS_CTL_HOST_UNITS_H
 
+#include "proto/base/hand_over.h"
 #include "tools/ctl/host/place.h"
 
 #define UNITS_NODE "holdfast-ledger.service"
@@ -14,6 +15,13 @@
 #define UNITS_DAILY "holdfast-daily.timer"
 #define UNITS_RUN_ALREADY                                                                          \
     "systemd runs Holdfast already: see 'systemctl status holdfast-ledger holdfast-edge'"
+/* A condition for a shell. The edge must have the socket of edge/handover/channel.c. Its unit must
+ * ask for a hand-over, which it does not do if a drop-in replaces ExecStart. */
+#define UNITS_CAN_HAND_OVER                                                                        \
+    "unit=" UNITS_EDGE " && "                                                                      \
+    "grep -q \"@holdfast-edge/[0-9]*/$(systemctl show -P MainPID $unit)\\$\" /proc/net/unix && "   \
+    "systemctl show -P ExecReload $unit | grep -q " HAND_OVER_VARIABLE " && "                      \
+    "[ $(systemctl cat $unit | grep -c ^ExecStart=) = 1 ]"
 
 /* Returns true if units can be installed: `p` is a system installation, holdfastctl runs as root,
  * and systemd is running. */
@@ -31,6 +39,8 @@ int units_place(struct ctl *c, const struct place *p);
 /* Starts the unit, now and at each boot. If its program cannot start, the error quotes its log. */
 int units_enable(struct ctl *c, const char *unit);
 int units_restart(struct ctl *c, const char *unit);
+/* Returns whether a reload of the edge's unit applies every change. */
+bool units_edge_can_hand_over(void);
 /* Applies changed files to the edge with a reload, which cuts no call. With `with_node`, the node is
  * restarted first. An edge that is stopped or cannot hand over is restarted instead. If the reload
  * fails, the edge serves as before, and the error quotes its log. */

@@ -177,8 +177,9 @@ static const char *next_step(const struct run *r, const char *stopped_by)
                           stopped_by);
     if (!r->plan.apply)
         return "nothing was changed: --apply does what is marked 'add' and 'update'";
-    return tree_print(r->plan.doc, "holdfast-edge --config %s --check, then %s the edge",
-                      r->edge.path, r->edge.needs_restart ? "restart" : "reload");
+    return tree_print(r->plan.doc, "holdfast-edge --config %s --check, then reload the edge%s",
+                      r->edge.path,
+                      r->edge.needs_restart ? ", or restart it if it cannot hand over" : "");
 }
 
 static int import(struct run *r)

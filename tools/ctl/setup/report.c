@@ -213,10 +213,12 @@ static void add_uuid_notice(struct setup *s, yyjson_mut_val *notices)
     add_line(
         s->c, notices,
         PROSE(s->c,
-              "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart "
-              "it. An autoscaler needs a new join directory from 'holdfastctl add-edge'.",
-              "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart "
-              "it. An autoscaler needs a new folder from 'holdfastctl add-edge'."),
+              "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and reload "
+              "it, or restart it if it cannot hand over. An autoscaler needs a new join directory "
+              "from 'holdfastctl add-edge'.",
+              "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and reload "
+              "it, or restart it if it cannot hand over. An autoscaler needs a new folder from "
+              "'holdfastctl add-edge'."),
         s->place.dir);
 }
 
