@@ -106,12 +106,19 @@ test('F47_status_begins_with_whether_something_needs_attention', async () => {
     await begins('Nothing needs attention.\n\nspend ');
     await first.ctl('org', 'pause');
     assert.notEqual((await first.call()).status, 200);
+    assert.deepEqual((await first.ctl('status', '--check')).paused_orgs, [{ org: (await first.ctl('org', 'show')).org, name: 'main' }]);
+    assert.match(await screen('status'), /^paused_orgs +main$/m);
+    assert.match(await screen('status', { HOLDFAST_PLAIN: '1' }), /^paused_orgs +main$/m);
     await begins('Every call of the last minute was refused or failed');
     assert.match(await screen('status --details'), /^all_well +yes$/m);
     assert.match(await screen('status', { HOLDFAST_PLAIN: '1' }), /^cluster /);
     await first.ctl('org', 'resume');
     assert.equal((await first.call()).status, 200);
     await begins('Nothing needs attention.');
+    assert.deepEqual((await first.ctl('status')).paused_orgs, []);
+    await first.ctl('org', 'pause');
+    await begins('Nothing needs attention, but an organisation is paused.');
+    await first.ctl('org', 'resume');
 
     const edge = childrenOf(first.started.at(-1).pid)['holdfast-edge'];
     assert.equal((await first.call(undefined, { metadata: { mock_status: '401' } })).status, 502);

@@ -21,6 +21,8 @@
 enum { ASK_MS = 2000, LINE_BYTES = 1024 };
 /* `status` looks for refusing budgets and failing calls in so many orgs, and lists so many budgets. */
 enum { REFUSING_ORGS = 32, REFUSING_BUDGETS = 20 };
+/* Without --json, `status` lists so many paused orgs. */
+enum { PAUSED_ORGS_SHOWN = 20 };
 /* The edges may not have reported a call that is younger than this. */
 enum { UNREPORTED_US = 3 * PROTO_EDGE_REPORT_S * 1000000 };
 
@@ -385,13 +387,42 @@ static void budgets_out(struct ctl *c)
         admin_put(c->doc, c->out, "refusing_budgets", list);
 }
 
-static void try_budgets_out(struct ctl *c, const struct survey_node *leader)
+/* Somebody has chosen to pause an org, so that changes no exit status either. */
+static void paused_orgs_out(struct ctl *c)
 {
-    if (!can_ask(c, leader) || leader->level < PROTO_LEVEL_REFUSING ||
-        !(c->json || base_is_for_person(STDOUT_FILENO)))
+    yyjson_mut_val *list = yyjson_mut_arr(c->doc);
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_orgs, NULL);
+    unsigned n = 0;
+    while (next_row(&at)) {
+        const struct proto_org_row *org = &at.row.orgs;
+        if (!org->paused || org->deleted)
+            continue;
+        n++;
+        if (c->json) {
+            yyjson_mut_val *to = out_row(c, list);
+            out_uuid(c, to, "org", &org->org);
+            out_str(c, to, "name", org->name);
+        } else if (n <= PAUSED_ORGS_SHOWN) {
+            say(c, list, "%.*s", (int)org->name.n, org->name.p);
+        }
+    }
+    if (!c->json && n > PAUSED_ORGS_SHOWN)
+        say(c, list, "and %u more; see 'holdfastctl org list'", n - PAUSED_ORGS_SHOWN);
+    if (ctl_done(&at) == CTL_OK && (c->json || n > 0))
+        admin_put(c->doc, c->out, "paused_orgs", list);
+}
+
+/* Only the operator may read the orgs. */
+static void try_orgs_out(struct ctl *c, const struct survey_node *leader)
+{
+    if (!can_ask(c, leader))
         return;
     ctl_try_token(c);
-    if (!proto_hash_none(&c->cred))
+    if (proto_hash_none(&c->cred))
+        return;
+    paused_orgs_out(c);
+    if (can_ask(c, leader) && leader->level >= PROTO_LEVEL_REFUSING &&
+        (c->json || base_is_for_person(STDOUT_FILENO)))
         budgets_out(c);
     c->cred = (struct proto_hash){0};
 }
@@ -401,7 +432,7 @@ void ctl_attention_out(struct ctl *c, const struct survey_node *leader,
 {
     if (can_ask(c, leader) && list->of_kind[ATTENTION_level] == 0) {
         reports_out(c);
-        try_budgets_out(c, leader);
+        try_orgs_out(c, leader);
     }
     yyjson_mut_val *lines = out_list(c, "attention");
     yyjson_mut_val *notices = lines;
@@ -489,6 +520,7 @@ void ctl_attention_sum_up(struct ctl *c, const struct survey_node *leader, bool 
     struct proto_text t = proto_text_over(text, sizeof text);
     const unsigned faults = count_faults(list);
     const size_t refusing = yyjson_mut_arr_size(yyjson_mut_obj_get(c->out, "refusing_budgets"));
+    const size_t paused = yyjson_mut_arr_size(yyjson_mut_obj_get(c->out, "paused_orgs"));
     if (leader == NULL)
         proto_text_put(&t, "The ledger needs attention: there is no leader, so calls are "
                            "refused.");
@@ -501,6 +533,10 @@ void ctl_attention_sum_up(struct ctl *c, const struct survey_node *leader, bool 
     else if (can_ask(c, leader) && all_calls_fail(c))
         proto_text_put(&t, "Every call of the last minute was refused or failed, which may need "
                            "attention.\n'holdfastctl calls --failed' says why.");
+    else if (paused > 1)
+        proto_text_put(&t, "Nothing needs attention, but some organisations are paused.");
+    else if (paused == 1)
+        proto_text_put(&t, "Nothing needs attention, but an organisation is paused.");
     else if (refusing > 1)
         proto_text_put(&t, "Nothing needs attention, but some budgets are refusing calls.");
     else if (refusing == 1)

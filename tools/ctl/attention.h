@@ -18,8 +18,8 @@ void ctl_attention_add_last_copy(struct ctl *c, const struct survey_node *nodes,
 /* Returns whether the list fails `status --check`. Notices do not. Nor does the line of a silent
  * edge, because an autoscaler deletes machines every day. */
 bool ctl_attention_fails_check(struct ctl *c, const struct attention_list *list);
-/* Adds `edges`, `lost_edges`, `providers`, `refusing_budgets` and `attention` to c->out. leader may
- * be NULL. On a terminal, notices are listed separately. */
+/* Adds `edges`, `lost_edges`, `providers`, `paused_orgs`, `refusing_budgets` and `attention` to
+ * c->out. leader may be NULL. On a terminal, notices are listed separately. */
 void ctl_attention_out(struct ctl *c, const struct survey_node *leader,
                        const struct attention_list *list);
 /* Adds `refused_edges` to c->out. They need no leader. */

@@ -390,6 +390,7 @@ const struct args_command cmd_status = {
         "lost_edges lists the edges that stopped without a clean shutdown in the last six hours. "
         "Being on this list does not fail any check. refused_edges lists those with another UUID, "
         "or an expired or revoked certificate.\n\n"
+        "paused_orgs lists the paused organisations. They do not fail any check.\n\n"
         "attention lists what is wrong, since when, and what to do. all_well and --strict cover "
         "only nodes, clocks and the courier; --check covers the whole list, apart from notices and "
         "added edges that have stopped reporting. It fails while a machine from setup or grow is "

@@ -11,8 +11,8 @@ enum { ASK_MS = 2000 };
 enum { SPEND_ORGS = 32 }; /* Each org costs a query, so the sum leaves further orgs out. */
 
 static const char first_fields[] =
-    "attention unwell notices spend refusing_budgets providers backup last_backup audited bill "
-    "edges added_edges";
+    "attention unwell notices spend paused_orgs refusing_budgets providers backup last_backup "
+    "audited bill edges added_edges";
 static const char detail_fields[] =
     "cluster quorum leader term open_holds all_well refusing drift chains_agree courier "
     "channels_unserved history_first history_since history_copies history_complete nodes";
