@@ -96,8 +96,9 @@ static void list_exposed(struct edge_field_names *f)
 }
 
 /* The header fields that name a session, separated by blanks. */
-static int read_sessions(struct base_conf *conf, struct edge_field_names *f, char *error)
+static int read_sessions(struct base_conf *conf, struct edge_config *c, char *error)
 {
+    struct edge_field_names *f = &c->fields;
     const char *list = base_conf_get(conf, "edge", "session_headers");
     char preset[2 * EDGE_SESSION_FIELD_NAME], name[EDGE_SESSION_FIELD_NAME + 1];
     int n = 0;
@@ -106,6 +107,7 @@ static int read_sessions(struct base_conf *conf, struct edge_field_names *f, cha
         snprintf(preset, sizeof preset, "%s-session x-claude-code-session-id",
                  prefix != NULL ? prefix : "x-holdfast");
         list = preset;
+        f->reads_agent_sessions = c->read_client_ids;
     }
     for (; sscanf(list, " %64s%n", name, &n) == 1; list += n) {
         size_t good = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-");
@@ -233,7 +235,9 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
     if (rc == 0)
         rc = edge_origins_read(&c->origins, conf, error);
     if (rc == 0)
-        rc = read_sessions(conf, &c->fields, error);
+        rc = base_conf_bool(conf, "edge", "read_client_ids", &c->read_client_ids, error);
+    if (rc == 0)
+        rc = read_sessions(conf, c, error);
     if (rc == 0)
         rc = read_addresses(conf, c, error);
     if (rc == 0)

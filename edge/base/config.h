@@ -53,6 +53,7 @@ struct edge_field_names {
     char env[EDGE_FIELD_NAME];
     char session[EDGE_SESSION_FIELDS][EDGE_SESSION_FIELD_NAME]; /* the first that is sent counts */
     unsigned sessions;
+    bool reads_agent_sessions; /* The headers of Codex and opencode come after those. */
 };
 
 enum {
@@ -93,6 +94,7 @@ struct edge_config {
     char *state_dir;           /* of the journal; NULL: nothing is noted */
     struct address_list trusted_proxies; /* whose X-Forwarded-For counts */
     struct edge_origins origins;
+    bool read_client_ids; /* safety_identifier is the last source of the customer. */
     bool foreign_keys; /* LiteLLM's keys are accepted (proto/foreign.h) */
     struct vault foreign_secret;
     bool has_providers_key; /* The edge also serves the shared providers (edge/shared). */

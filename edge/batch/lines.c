@@ -156,6 +156,18 @@ static bool is_as_first(struct line *x, const char *what, const char *first, con
                                  what, first, own);
 }
 
+/* One batch may have the requests of many end users. It then has no customer. */
+static void follow_safety_identifier(struct line *x)
+{
+    struct batch_terms *terms = &x->all->terms;
+    char own[PROTO_NAME_MAX + 1];
+    edge_body_safety_identifier(&x->call, own);
+    if (terms->lines == 0)
+        memcpy(terms->customer, own, strlen(own) + 1);
+    else if (strcmp(terms->customer, own) != 0)
+        terms->customer[0] = '\0';
+}
+
 static bool joins(struct line *x)
 {
     struct batch_lines *l = x->all;
@@ -168,15 +180,18 @@ static bool joins(struct line *x)
     if (l->terms.lines == 0) {
         l->terms.endpoint = (uint8_t)x->endpoint;
         memcpy(l->asked, x->call.model, sizeof l->asked);
+        memcpy(l->first_customer, x->call.customer, sizeof l->first_customer);
         memcpy(l->terms.customer, x->call.customer, sizeof l->terms.customer);
     }
+    if (l->config->read_client_ids && l->first_customer[0] == '\0')
+        follow_safety_identifier(x);
     if (l->terms.lines == most)
         return edge_error_of_request(x->error, NULL, "batch_too_large",
                                      "The batch has too many requests: the limit is %u.", most);
     return is_as_first(x, "url", batch_endpoints[l->terms.endpoint]->path,
                        batch_endpoints[x->endpoint]->path) &&
            is_as_first(x, "model", l->asked, x->call.model) &&
-           is_as_first(x, customer, l->terms.customer, x->call.customer);
+           is_as_first(x, customer, l->first_customer, x->call.customer);
 }
 
 static bool guard(struct line *x, struct edge_scanner *scanner)

@@ -49,6 +49,9 @@ struct batch_lines {
     const char *customer;
     /* `asked` is the model or alias that the batch's first line asks for. */
     char asked[PROTO_NAME_MAX + 1];
+    /* `first_customer` is the customer that the first line names. If it is "", terms.customer is
+     * the safety_identifier that all lines so far share, or "". */
+    char first_customer[PROTO_NAME_MAX + 1];
     struct batch_target target;
     struct batch_terms terms;
     /* done[i] is the strictest action, such as redacting or blocking, that the guardrail detector i

@@ -219,3 +219,12 @@ bool edge_body_foreign_customer(struct edge_call *call, const char *named, struc
            edge_body_customer(call, yyjson_obj_get(call->root, "safety_identifier"),
                               "safety_identifier", error);
 }
+
+void edge_body_safety_identifier(const struct edge_call *call, char out[PROTO_NAME_MAX + 1])
+{
+    static const char field[] = "safety_identifier";
+    struct edge_error ignored;
+    out[0] = '\0';
+    if (call->dialect->schema != EDGE_SCHEMA_MESSAGES)
+        (void)copy_name(edge_json_scalar(yyjson_obj_get(call->root, field)), field, out, &ignored);
+}

@@ -71,6 +71,8 @@ bool edge_body_customer(struct edge_call *call, yyjson_val *value, const char *p
  * is empty. */
 bool edge_body_foreign_customer(struct edge_call *call, const char *named,
                                 struct edge_error *error);
+/* Writes the open call's safety_identifier, or "" if it has none that can be a customer's name. */
+void edge_body_safety_identifier(const struct edge_call *call, char out[PROTO_NAME_MAX + 1]);
 /* Refuses a member that refers to something which the provider keeps for its account: all
  * organisations share that account. */
 bool edge_body_own(yyjson_val *object, const char *name, struct edge_error *error);

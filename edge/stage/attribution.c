@@ -26,12 +26,24 @@ static bool read_field(const struct edge_request *r, const char *name, char out[
     return true;
 }
 
+/* Codex and opencode send these headers unasked. Other clients may mean something else by them, so
+ * a value that cannot be a name is ignored. */
+static void read_agent_session(struct edge_request *r)
+{
+    static const char *const names[] = {"session-id", "x-opencode-session-id"};
+    struct edge_error ignored;
+    for (size_t i = 0; i < sizeof names / sizeof *names && r->session[0] == '\0'; i++)
+        (void)read_field(r, names[i], r->session, &ignored);
+}
+
 static bool read_session(struct edge_request *r, struct edge_error *error)
 {
     const struct edge_field_names *f = &r->config->fields;
     for (unsigned i = 0; i < f->sessions && r->session[0] == '\0'; i++)
         if (!read_field(r, f->session[i], r->session, error))
             return false;
+    if (f->reads_agent_sessions)
+        read_agent_session(r);
     return true;
 }
 
@@ -60,4 +72,12 @@ bool edge_foreign_customer_read(struct edge_request *r, struct edge_error *error
     r->has_litellm_fields = r->config->foreign_keys && edge_litellm_fields_found(&r->call);
     return (!r->config->foreign_keys && r->customer[0] == '\0') ||
            edge_body_foreign_customer(&r->call, r->customer, error);
+}
+
+bool edge_safety_identifier_read(struct edge_request *r, struct edge_error *error)
+{
+    (void)error;
+    if (r->config->read_client_ids && r->call.customer[0] == '\0')
+        edge_body_safety_identifier(&r->call, r->call.customer);
+    return true;
 }

@@ -69,6 +69,7 @@ static const struct edge_stage stages[] = {
     {.head = read_path},
     {.head = edge_models_are_known},
     {.body = edge_foreign_customer_read},
+    {.body = edge_safety_identifier_read},
     {.body = edge_model_find},
     {.body = edge_conversation_read},
 };

@@ -366,6 +366,18 @@ test('F72_a_batch_meets_the_budget_of_a_customer_whom_it_names_as_for_litellm', 
     }
 });
 
+test('F115 a batch has the safety_identifier of its requests as its customer, if they all agree', async () => {
+    const { tenant, openai } = await customer();
+    await tenant.budget('customer', 'ann', '0.000001');
+    const create = async (...fields) => order(openai, await upload(openai, fields.map((more, i) => line(`r${i}`, ask('hi', more))).join('\n')));
+    const ann = { safety_identifier: 'ann' };
+    await refused(create(ann, ann), 402, 'request_exceeds_budget');
+    for (const fields of [[ann, { safety_identifier: 'bob' }, ann], [ann, {}], [{}, ann], [{ ...ann, user: 'bob' }], [{ safety_identifier: ['ann'] }]]) {
+        assert.match((await create(...fields)).id, /^batch/);
+    }
+    await refused(create(ann, { user: 'bob' }), 400, 'batch_mixed');
+});
+
 test('F72_the_overview_tells_why_money_stays_on_hold', async (t) => {
     const { tenant, openai } = await customer();
     await order(openai, await upload(openai, line('a', ask('hi'))));

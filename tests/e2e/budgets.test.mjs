@@ -2,6 +2,8 @@
 // Budgets with a counter for each name, by real calls: sessions of coding agents, customers that
 // nobody has seen before.
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { Tenant, chat, dollars, importPrices, post, priced } from './lib/tenant.mjs';
@@ -18,7 +20,7 @@ const errorOf = (answer) => JSON.parse(answer.body).error;
 
 test('F12_one_rule_limits_each_session', async () => {
     const budget = await acme.budget('session', '*', dollars(2 * PRICE));
-    for (const field of ['x-claude-code-session-id', 'x-holdfast-session']) {
+    for (const field of ['x-claude-code-session-id', 'x-holdfast-session', 'session-id', 'x-opencode-session-id']) {
         for (const expected of [200, 200, 402]) {
             const answer = await call({ [field]: `one-${field}` });
             assert.equal(answer.status, expected, answer.body.toString());
@@ -93,4 +95,66 @@ test('F13_a_raise_ends_with_its_window_and_days_begin_at_the_orgs_own_hour', asy
     assert.equal(counter.left_nanos, 0);
     assert.equal((await call()).status, 402);
     await acme.ctl('budget', 'delete', '--budget', budget);
+});
+
+test('F115 a new installation reads the IDs that clients send, and an old configuration does not', async (t) => {
+    const tenant = await Tenant.create(cluster, 'ids', { deposit: '10' });
+    const { api_key: apiKey } = await tenant.key('app');
+    await tenant.budget('customer', '*', dollars(PRICE));
+    await tenant.budget('session', '*', dollars(PRICE));
+    const conf = join(cluster.dir, 'edge-1.conf'), written = readFileSync(conf, 'utf8');
+    async function restartWith(text) {
+        writeFileSync(conf, text);
+        await cluster.endEdge(1);
+        await cluster.startEdge(1);
+    }
+    const openai = () => cluster.openai(1, apiKey, { maxRetries: 0 });
+    const outcome = (answer) => answer.then(() => 'served', ({ status, error }) => `${status} ${error?.instance ?? error?.code}`);
+    const chats = (fields, headers) => outcome(openai().chat.completions.create(chat('flat', fields), { headers }));
+    const responds = (fields) => outcome(openai().responses.create({ model: 'flat', input: 'hi', max_output_tokens: 16, ...fields }));
+
+    await t.test('safety_identifier names the customer, unless another source does', async () => {
+        const outcomes = await Promise.all(Array.from({ length: 20 }, () => chats({ safety_identifier: 'ann' })));
+        assert.deepEqual(outcomes.sort(), [...Array(19).fill('402 ann'), 'served']);
+        assert.equal(await responds({ safety_identifier: 'ann' }), '402 ann');
+        assert.equal(await chats({ safety_identifier: 'ann', user: 'bob' }), 'served');
+        assert.equal(await chats({ safety_identifier: 'other', user: 'bob' }), '402 bob');
+    });
+
+    await t.test("Holdfast's own session header comes first, and x-session-id is not read", async () => {
+        assert.equal(await chats({}, { 'session-id': 'codex' }), 'served');
+        assert.equal(await chats({}, { 'session-id': 'codex', 'x-holdfast-session': 'own' }), 'served');
+        assert.equal(await chats({}, { 'x-session-id': 'codex' }), 'served');
+    });
+
+    await t.test('a value that cannot be a name is ignored', async () => {
+        for (const value of ['x'.repeat(129), 'a\u0000b', 'a\nb', '', null, true, ['ann'], { id: 'ann' }]) {
+            for (const send of [chats, responds]) {
+                assert.equal(await send({ safety_identifier: value }), 'served', JSON.stringify(value));
+            }
+        }
+        for (const value of ['x'.repeat(129), '\xff']) {
+            assert.equal(await chats({}, { 'session-id': value, 'x-opencode-session-id': value }), 'served');
+            assert.equal(await chats({}, { 'x-holdfast-session': value }), '400 invalid_header');
+        }
+        for (const value of ['*', ' ', 'ü"\\']) {
+            assert.equal(await chats({ safety_identifier: value }, { 'session-id': encodeURI(value) }), 'served', value);
+        }
+    });
+
+    await t.test('session_headers replaces the whole list', async () => {
+        await restartWith(written.replace('[edge]', '$&\nsession_headers = x-own'));
+        assert.equal(await chats({}, { 'session-id': 'codex' }), 'served');
+    });
+
+    await t.test('a translated call has the customer', async () => {
+        await restartWith(written.replace('[provider mock]', '$&\ndialects = messages\ntranslate = true'));
+        assert.equal(await chats({ safety_identifier: 'cy' }), 'served');
+        assert.equal(await responds({ safety_identifier: 'cy' }), '402 cy');
+    });
+
+    await t.test('without read_client_ids, these IDs name nobody', async () => {
+        await restartWith(written.replace('read_client_ids = true', ''));
+        assert.equal(await chats({ safety_identifier: 'ann' }, { 'session-id': 'codex', 'x-opencode-session-id': 'codex' }), 'served');
+    });
 });

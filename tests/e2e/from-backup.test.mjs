@@ -191,7 +191,7 @@ test('setup --restore takes a backup of the last release alone, keeps its prices
     await fresh.setup('--restore', BACKUP, ...flags);
     await fresh.run();
     assert.deepEqual(await fresh.ctl('price', 'show', 'small'), price);
-    assert.deepEqual(readFileSync(fresh.file('edge.conf'), 'utf8').match(/^hold_wait\w+/gm), ['hold_wait_ms'], 'that release rejects hold_wait_max_ms');
+    assert.deepEqual(readFileSync(fresh.file('edge.conf'), 'utf8').match(/^(hold_wait|read_client)\w+/gm), ['hold_wait_ms'], 'that release rejects the others');
     assert.equal((await fresh.call()).status, 200);
     await charged(fresh, 2);
     await fresh.ctl('outbox', 'resume');

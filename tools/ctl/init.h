@@ -33,6 +33,7 @@ struct init_plan {
     bool shares_providers; /* The edge gets providers.key. */
     bool waits_for_holds;
     bool waits_long; /* The edge gets hold_wait_max_ms. */
+    bool reads_client_ids;
     struct proto_uuid cluster;
     struct proto_hash seed, operator_hash;
 };

@@ -6,7 +6,7 @@
 //   const org = await cluster.ctl('org', 'create', 'acme');
 //   const openai = cluster.openai(1, apiKey);
 //   await cluster.killNode(await cluster.leader());
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -116,7 +116,19 @@ export class Cluster {
     }
 
     /** launch: as the constructor's function returns it. */
+    /** An earlier release rejects this line, which today's `init` writes for a new cluster. */
+    #removeNewSettings(n) {
+        const file = join(this.dir, `edge-${n}.conf`), text = readFileSync(file, 'utf8');
+        const line = 'read_client_ids = true\n';
+        if (text.includes(line)) {
+            writeFileSync(file, text.replace(line, ''));
+        }
+    }
+
     async startEdge(n, launch) {
+        if (this.program(launch?.instead ?? 'holdfast-edge') !== program('holdfast-edge')) {
+            this.#removeNewSettings(n);
+        }
         this.edges.set(n, (await this.#spawn(programs.edge(this, n), `edge-${n}`, launch)).started);
     }
 
