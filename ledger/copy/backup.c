@@ -4,6 +4,7 @@
 #include "ledger/copy/format.h"
 #include "ledger/copy/restore_usage.h"
 #include "ledger/copy/state_copy.h"
+#include "ledger/store/data_dir.h"
 #include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
 #include "ledger/usage/snapshot.h"
@@ -286,6 +287,8 @@ static int open_node(struct taking *k, const struct node_identity *want, struct 
         return store_why_set(why, -EXDEV, "%s belongs to another cluster or node", k->data);
     rv = state_store_open(&k->state, files_path(k->data, "state", path), STATE_STORE_LIVE, NULL,
                           why);
+    if (rv == -ENOENT)
+        return store_why_set(why, rv, "%s is missing or empty. " DATA_DIR_REBUILD_ADVICE, path);
     if (rv)
         return rv;
     if (k->other_log)

@@ -82,8 +82,12 @@ static int write_sound_log(const struct salvage *s, const char *dir, struct stor
 
 static int extract(struct salvage *s, const char *data, const char *dir, struct store_why *why)
 {
-    const uint64_t oldest = log_next_segment(files_path(data, "log", s->source), 0);
-    int rv = damage_read_checkpoint(data, &s->checkpoint, why);
+    int hold; /* A segment that a running node has trimmed would look damaged. */
+    int rv = log_store_hold(files_path(data, "log", s->source), &hold, why);
+    if (rv)
+        return rv;
+    const uint64_t oldest = log_next_segment(s->source, 0);
+    rv = damage_read_checkpoint(data, &s->checkpoint, why);
     if (rv == 0)
         rv = open_source(s, why);
     if (rv == 0)
@@ -93,6 +97,7 @@ static int extract(struct salvage *s, const char *data, const char *dir, struct 
     if (rv == 0)
         rv = write_sound_log(s, dir, why);
     log_store_close(s->log);
+    log_store_unhold(hold);
     return rv;
 }
 

@@ -31,7 +31,11 @@ int data_dir_lock(const char *dir, int flags, int *fd, struct store_why *why)
 
 static int check_parts(const char *dir, struct store_why *why)
 {
-    static const char *const parts[] = {"vote", "log", "state"};
+    static const char reseed[] = "Otherwise, move the data directory away, and seed the node. "
+                                 "Restore a backup only if no other node has the ledger";
+    static const struct {
+        const char *name, *advice;
+    } parts[] = {{"vote", reseed}, {"log", reseed}, {"state", DATA_DIR_REBUILD_ADVICE}};
     struct stat st;
     char path[PATH_MAX];
     if (stat(files_path(dir, "vote", path), &st) != 0 &&
@@ -41,11 +45,11 @@ static int check_parts(const char *dir, struct store_why *why)
                              "holdfast-ledger seed again",
                              dir);
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
-        if (stat(files_path(dir, parts[i], path), &st) != 0 || !S_ISDIR(st.st_mode))
+        if (stat(files_path(dir, parts[i].name, path), &st) != 0 || !S_ISDIR(st.st_mode))
             return store_why_set(why, -EUCLEAN,
-                                 "%s is missing: creation was interrupted or the part was "
-                                 "removed; restore it from a copy or create the node anew",
-                                 path);
+                                 "%s is missing. If it is on a disk that is not mounted, mount "
+                                 "that. %s",
+                                 path, parts[i].advice);
     return 0;
 }
 
@@ -73,8 +77,9 @@ static int check_fit(struct data_dir *d, struct store_why *why)
     if (last < m.applied_index || first > m.applied_index + 1)
         return store_why_set(why, -EUCLEAN,
                              "the state stands at entry %" PRIu64 " but the log holds %" PRIu64
-                             " to %" PRIu64 ": parts of different copies",
-                             m.applied_index, first, last);
+                             " to %" PRIu64 ": parts of different copies%s",
+                             m.applied_index, first, last,
+                             last < m.applied_index ? "" : ". " DATA_DIR_REBUILD_ADVICE);
     uint64_t term = log_store_term(d->log, m.applied_index);
     if (term > 0 && term != m.applied_term)
         return store_why_set(why, -EUCLEAN,

@@ -12,6 +12,11 @@
 #include "ledger/store/state_store.h"
 #include "ledger/store/vote_store.h"
 
+/* For messages about a state that is lost beside a sound log. */
+#define DATA_DIR_REBUILD_ADVICE                                                                    \
+    "To make the state again from the log without losing a charge, run 'holdfast-ledger rebuild "  \
+    "--config FILE' as the node's user"
+
 struct data_dir_config {
     struct log_store_config log;
     struct state_store_config state;

@@ -54,8 +54,7 @@ static int probe_state(const char *dir, struct store_why *why)
         if (rv == 0)
             rv = state_reader_scan(&r, NULL, 0, NULL, 0, stop_at_first, NULL);
         if (rv == -EUCLEAN)
-            (void)store_why_set(
-                why, rv, "state %s is damaged; restore it from a copy or re-seed this node", dir);
+            (void)store_why_set(why, rv, "state %s is damaged. " DATA_DIR_REBUILD_ADVICE, dir);
         else if (rv < 0)
             (void)store_why_set(why, rv, "state %s: %s", dir, strerror(-rv));
         state_reader_close(&r);
@@ -83,6 +82,17 @@ struct outcome {
     struct store_why why;
 };
 
+/* A damaged page can cause these signals. Any other one says nothing about the data. */
+static const int faults[] = {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL};
+
+static bool is_fault(int number)
+{
+    for (size_t i = 0; i < sizeof faults / sizeof *faults; i++)
+        if (faults[i] == number)
+            return true;
+    return false;
+}
+
 int data_dir_apart(const char *dir, data_dir_job *job, void *ctx, struct store_why *why)
 {
     int fds[2];
@@ -97,7 +107,6 @@ int data_dir_apart(const char *dir, data_dir_job *job, void *ctx, struct store_w
     }
     struct outcome o = {0};
     if (pid == 0) {
-        static const int faults[] = {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL};
         for (size_t i = 0; i < sizeof faults / sizeof *faults; i++)
             (void)signal(faults[i], SIG_DFL); /* not the handlers of our process */
         (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -114,13 +123,11 @@ int data_dir_apart(const char *dir, data_dir_job *job, void *ctx, struct store_w
     int status = 0;
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
         ;
-    if (WIFSIGNALED(status) && (WTERMSIG(status) == SIGKILL || WTERMSIG(status) == SIGTERM))
+    if (WIFSIGNALED(status) && !is_fault(WTERMSIG(status)))
         return store_why_set(why, -EIO, "the process that read %s was killed", dir);
     if (n != (ssize_t)sizeof o)
-        return store_why_set(why, -EUCLEAN,
-                             "%s is damaged: reading it ended with signal %d; restore it from a "
-                             "copy or re-seed this node",
-                             dir, WIFSIGNALED(status) ? WTERMSIG(status) : 0);
+        return store_why_set(why, -EUCLEAN, "%s is damaged: reading it ended with signal %d", dir,
+                             WIFSIGNALED(status) ? WTERMSIG(status) : 0);
     if (o.rv)
         *why = o.why;
     return o.rv;

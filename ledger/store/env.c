@@ -93,6 +93,36 @@ static int look_at_meta(const uint8_t *page, uint32_t *psize, uint64_t *top_root
     return 0;
 }
 
+static int refuse(struct store_why *why, const char *path, const char *fault)
+{
+    return store_why_set(why, -EUCLEAN, "%s %s: damaged", path, fault);
+}
+
+/* A writer lengthens the file before it writes a meta page, so the size is read after those. */
+static int look_at_heads(int fd, const char *path, enum env_mode mode, struct store_why *why)
+{
+    struct stat st;
+    uint8_t head[META_READ];
+    uint32_t psize = 0, other = 0;
+    uint64_t top = 0;
+    const ssize_t n = pread(fd, head, sizeof head, 0);
+    if (n == 0)
+        return mode == ENV_WRITE ? 0 : refuse(why, path, "is empty");
+    if (n != (ssize_t)sizeof head)
+        return refuse(why, path, "is cut short");
+    if (newer_version(head))
+        return store_why_newer(why, path, newer_version(head), META_VERSION);
+    if (look_at_meta(head, &psize, &top) != 0 || psize < 256 || psize > 65536 ||
+        (psize & (psize - 1)) != 0)
+        return refuse(why, path, "has no LMDB head");
+    if (pread(fd, head, sizeof head, psize) != (ssize_t)sizeof head ||
+        look_at_meta(head, &other, &top) != 0 || other != psize)
+        return refuse(why, path, "has no second LMDB head");
+    if (fstat(fd, &st) != 0)
+        return store_why_set(why, -errno, "stat %s: %s", path, strerror(errno));
+    return (uint64_t)st.st_size / psize <= top ? refuse(why, path, "is cut short") : 0;
+}
+
 /* A missing or empty file is a new environment, in mode WRITE. */
 static int look_at_file(const char *dir, enum env_mode mode, struct store_why *why)
 {
@@ -102,35 +132,7 @@ static int look_at_file(const char *dir, enum env_mode mode, struct store_why *w
     if (fd < 0)
         return errno == ENOENT ? 0
                                : store_why_set(why, -errno, "open %s: %s", path, strerror(errno));
-    struct stat st;
-    uint8_t head[META_READ];
-    uint32_t psize = 0, other = 0;
-    uint64_t top = 0;
-    int rv = 0;
-    if (fstat(fd, &st) != 0) {
-        rv = store_why_set(why, -errno, "stat %s: %s", path, strerror(errno));
-    } else if (st.st_size > 0 || mode != ENV_WRITE) {
-        const char *bad = NULL;
-        if (st.st_size == 0)
-            bad = "is empty";
-        else if (pread(fd, head, sizeof head, 0) != (ssize_t)sizeof head)
-            bad = "is cut short";
-        else if (newer_version(head))
-            rv = store_why_newer(why, path, newer_version(head), META_VERSION);
-        else if (look_at_meta(head, &psize, &top) != 0 || psize < 256 || psize > 65536 ||
-                 (psize & (psize - 1)) != 0)
-            bad = "has no LMDB head";
-        else if (pread(fd, head, sizeof head, psize) != (ssize_t)sizeof head ||
-                 look_at_meta(head, &other, &top) != 0 || other != psize)
-            bad = "has no second LMDB head";
-        else if ((uint64_t)st.st_size / psize <= top)
-            bad = "is cut short";
-        if (bad)
-            rv = store_why_set(why, -EUCLEAN,
-                               "%s %s: damaged; restore it from a copy or re-seed "
-                               "this node",
-                               path, bad);
-    }
+    const int rv = look_at_heads(fd, path, mode, why);
     (void)close(fd);
     return rv;
 }

@@ -16,6 +16,8 @@
 #define SEGMENT_BYTES_DEFAULT (UINT64_C(1) << 30)
 #define SLACK_BYTES (UINT64_C(1) << 30)
 
+enum { LOADS_MAX = 8 }; /* After so many different faults, a reader reports the last one. */
+
 static int by_first(const void *a, const void *b)
 {
     const struct log_segment *x = *(struct log_segment *const *)a;
@@ -88,7 +90,7 @@ static int load_segments(struct log_store *s, struct store_why *why)
     return rv;
 }
 
-static int load(struct log_store *s, struct store_why *why)
+static int load_once(struct log_store *s, struct store_why *why)
 {
     int rv = load_segments(s, why);
     if (rv)
@@ -98,6 +100,21 @@ static int load(struct log_store *s, struct store_why *why)
         return rv;
     drop_all(s);
     return load_segments(s, why);
+}
+
+/* A running node may replace segments while a reader loads them, and the reader then finds a gap or
+ * misses a file. Such a fault does not repeat, so a reader believes only one that it meets twice. */
+static int load(struct log_store *s, struct store_why *why)
+{
+    struct store_why earlier = {""};
+    for (unsigned attempt = 1;; attempt++) {
+        const int rv = load_once(s, why);
+        if ((rv != -EUCLEAN && rv != -ENOENT) || s->mode == LOG_STORE_WRITE ||
+            strcmp(why->text, earlier.text) == 0 || attempt == LOADS_MAX)
+            return rv;
+        earlier = *why;
+        drop_all(s);
+    }
 }
 
 static int prepare_writer(struct log_store *s, struct store_why *why)

@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* The open transaction on the newest segment, and the appends in it. */
@@ -301,10 +302,22 @@ int log_write_appends(struct log_store *s, const struct log_append *appends, uns
 
 static const char hold_name[] = "HOLD";
 
+/* If root kept a file that it has created, the node could never trim its log again. */
+static int open_hold(const char *dir, const char *path)
+{
+    struct stat st;
+    const int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (fd < 0 && errno == EEXIST)
+        return open(path, O_RDWR | O_CLOEXEC);
+    if (fd >= 0 && geteuid() == 0 && stat(dir, &st) == 0)
+        (void)!fchown(fd, st.st_uid, st.st_gid);
+    return fd;
+}
+
 int log_store_hold(const char *dir, int *fd, struct store_why *why)
 {
     char path[PATH_MAX];
-    *fd = open(files_path(dir, hold_name, path), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    *fd = open_hold(dir, files_path(dir, hold_name, path));
     if (*fd < 0)
         return errno == EACCES || errno == EROFS
                    ? 0

@@ -233,8 +233,8 @@ void vote_store_close(struct vote_store *s)
     free(s);
 }
 
-int vote_store_peek(const char *dir, struct node_identity *id, struct node_vote *vote,
-                    struct store_why *why)
+static int peek_once(const char *dir, struct node_identity *id, struct node_vote *vote,
+                     struct store_why *why)
 {
     struct vote_store *s = new_store(dir, why);
     if (!s)
@@ -248,6 +248,19 @@ int vote_store_peek(const char *dir, struct node_identity *id, struct node_vote 
     }
     vote_store_close(s);
     return rv;
+}
+
+/* It reads without a lock, so a running node may reuse the pages. Damage must be seen twice. */
+int vote_store_peek(const char *dir, struct node_identity *id, struct node_vote *vote,
+                    struct store_why *why)
+{
+    struct store_why cause;
+    int rv = peek_once(dir, id, vote, &cause);
+    if (rv == -EUCLEAN)
+        rv = peek_once(dir, id, vote, &cause);
+    if (rv == 0)
+        return 0;
+    return store_why_set(why, rv, "%s%s", cause.text, rv == -EUCLEAN ? "; re-seed this node" : "");
 }
 
 int vote_store_mark_migrated(struct vote_store *s, struct store_why *why)

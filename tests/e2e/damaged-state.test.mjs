@@ -114,6 +114,16 @@ test('a single node makes a damaged state again, and keeps every charge', async 
         await restart(() => rmSync(join(data, 'state/data.mdb')));
         assert.deepEqual(await books(), SOUND);
     });
+    await t.test('without its state directory, the node names rebuild, which loses nothing', async () => {
+        await restart(async () => {
+            renameSync(join(data, 'state'), join(data, 'state.damaged'));
+            const advice = /state is missing.*without losing a charge, run 'holdfast-ledger rebuild/;
+            await assert.rejects(cluster.startNode(1), advice);
+            assert.match((await cluster.ledger('backup', 1, '--to', join(cluster.dir, 'copy'))).stderr, advice);
+            assert.equal((await cluster.ledger('rebuild', 1)).status, 0);
+        });
+        assert.deepEqual(await books(), SOUND);
+    });
     await t.test('without the first entries, the audited backup and the later log give the state', async () => {
         const { json: { backup } } = await cluster.ledger('daily', 1, '--json');
         assert.equal(await call(), 200);

@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <lmdb.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -262,8 +263,37 @@ static void F43_a_state_that_opens_but_cannot_be_read_is_called_damaged(void **s
     assert_int_equal(mdb_txn_commit(txn), 0);
     mdb_env_close(env);
     assert_int_equal(data_dir_open(&d, dir(), &self, &config, &why), -EUCLEAN);
-    if (!strstr(why.text, "is damaged; restore it"))
+    if (!strstr(why.text, "is damaged. To make the state again from the log"))
         fail_msg("%s", why.text);
+}
+
+static int end_by_signal(const char *unused, void *number, struct store_why *ignored)
+{
+    (void)unused, (void)ignored;
+    (void)signal(*(int *)number, SIG_DFL);
+    return raise(*(int *)number);
+}
+
+static void F43_only_a_crash_of_the_reader_is_damage(void **state)
+{
+    (void)state;
+    assert_int_equal(data_dir_apart(dir(), end_by_signal, &(int){SIGHUP}, &why), -EIO);
+    assert_int_equal(data_dir_apart(dir(), end_by_signal, &(int){SIGBUS}, &why), -EUCLEAN);
+}
+
+/* Root gives the log to another user first. */
+static void F43_a_reader_leaves_no_file_that_the_node_cannot_open(void **state)
+{
+    (void)state;
+    struct stat of_log, of_hold;
+    int hold;
+    create();
+    (void)!chown(store_tmp_path("node/log"), 1, 1);
+    assert_int_equal(log_store_hold(store_tmp_path("node/log"), &hold, &why), 0);
+    assert_int_equal(fstat(hold, &of_hold), 0);
+    assert_int_equal(stat(store_tmp_path("node/log"), &of_log), 0);
+    assert_int_equal(of_hold.st_uid, of_log.st_uid);
+    log_store_unhold(hold);
 }
 
 int main(void)
@@ -282,6 +312,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(F43_damaged_pages_are_refused_not_faulted_on,
                                         store_tmp_setup, store_tmp_teardown),
         cmocka_unit_test_setup_teardown(F43_a_state_that_opens_but_cannot_be_read_is_called_damaged,
+                                        store_tmp_setup, store_tmp_teardown),
+        cmocka_unit_test(F43_only_a_crash_of_the_reader_is_damage),
+        cmocka_unit_test_setup_teardown(F43_a_reader_leaves_no_file_that_the_node_cannot_open,
                                         store_tmp_setup, store_tmp_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
