@@ -59,6 +59,24 @@ int replay0(const char *dir)
     return replay(dir, NULL, NULL, NULL, NULL);
 }
 
+int replay_beside(const char *dir, void (*meanwhile)(void))
+{
+    char command[1200], *line = NULL;
+    size_t size = 0;
+    (void)snprintf(command, sizeof command, "'%s' --data '%s' --log 2>&1", program, dir);
+    FILE *f = popen(command, "r");
+    assert_non_null(f);
+    assert_true(getline(&line, &size, f) > 0);
+    meanwhile();
+    output[0] = '\0';
+    while (getline(&line, &size, f) > 0)
+        if (line[0] != '{')
+            (void)strncat(output, line, sizeof output - strlen(output) - 1);
+    free(line);
+    const int status = pclose(f);
+    return WEXITSTATUS(status);
+}
+
 void expect_output(const char *text)
 {
     if (!strstr(output, text))

@@ -35,6 +35,9 @@ int replay(const char *dir, const char *a, const char *b, const char *c, const c
 int replay_with(const char *dir, const char *const *more);
 #define REPLAY(dir, ...) replay_with(dir, (const char *[]){__VA_ARGS__, NULL})
 int replay0(const char *dir);
+/* Runs replay with --log, and calls `meanwhile` after its first output. A long log then still waits
+ * for the pipe. The JSON lines are left out of `output`. */
+int replay_beside(const char *dir, void (*meanwhile)(void));
 void expect_output(const char *text);
 struct damage_table table(const char *dir, const char *env, const char *name);
 /* Make the work directory from the sound one, and remove it. */

@@ -264,6 +264,28 @@ static void F44_many_segments(void **state)
     expect_output("--archive");
 }
 
+/* A new leader puts one entry in the place of the last two. */
+static void shorten_tail(void)
+{
+    char dir[500];
+    struct store_why why = {{0}};
+    struct log_store *log;
+    (void)snprintf(dir, sizeof dir, "%s/log", work);
+    assert_int_equal(log_store_open(&log, dir, LOG_STORE_WRITE, NULL, &why), 0);
+    const uint64_t last = log_store_last(log);
+    const struct log_entry e = {
+        .index = last - 1, .term = log_store_term(log, last) + 1, .kind = ENTRY_BARRIER};
+    assert_int_equal(log_store_append(log, &(struct log_append){&e, 1}, 1, &why), 0);
+    log_store_close(log);
+}
+
+static void F44_a_tail_that_is_replaced_before_it_is_read_is_not_missing(void **state)
+{
+    (void)state;
+    assert_int_equal(replay_beside(work, shorten_tail), 0);
+    expect_output("the node replaced entries");
+}
+
 /* A seeded node has a state and an empty log. */
 static void F44_F43_a_seeded_node_wants_an_archive(void **state)
 {
@@ -419,6 +441,8 @@ int main(int argc, char **argv)
         cmocka_unit_test(F44_usage),
         cmocka_unit_test_teardown(F44_without_a_checkpoint_nothing_is_proven, drop_copy),
         cmocka_unit_test_teardown(F44_many_segments, drop_copy),
+        cmocka_unit_test_setup_teardown(
+            F44_a_tail_that_is_replaced_before_it_is_read_is_not_missing, fresh_copy, drop_copy),
         cmocka_unit_test_teardown(F44_F43_a_seeded_node_wants_an_archive, drop_copy),
         cmocka_unit_test_teardown(F45_F44_archive_and_trimmed_log_are_one_log, drop_copy),
         cmocka_unit_test_teardown(F50_F44_a_diverged_leader_is_named_and_the_log_proven, drop_copy),

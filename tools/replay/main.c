@@ -3,6 +3,8 @@
  * does the scan, because reading damaged LMDB pages may end it by a signal. The parent opens
  * nothing. If such a signal ends the child, the verdict is "damaged at or after entry N".
  */
+#include "ledger/copy/damage.h"
+#include "tools/replay/backup.h"
 #include "tools/replay/proof_command.h"
 #include "tools/replay/report.h"
 #include "tools/replay/run.h"
@@ -70,6 +72,14 @@ static int judge_death(const struct replay_options *o, const struct replay_trace
     return (int)v.exit;
 }
 
+/* A mismatch need not be damage, so the checks of a backup decide what is marked. */
+static void mark_damage(const char *dir)
+{
+    struct store_why why;
+    if (!replay_is_backup(dir) && (damage_find_in_state(dir, &why) || damage_find_in_log(dir, &why)))
+        (void)fprintf(stderr, "holdfast-replay: %s\n", why.text);
+}
+
 static int prove(const struct replay_options *o)
 {
     struct replay_trace *trace =
@@ -91,9 +101,11 @@ static int prove(const struct replay_options *o)
             return REPLAY_UNUSABLE;
     if (WIFSIGNALED(status) && WTERMSIG(status) == SIGPIPE)
         return REPLAY_UNUSABLE; /* nobody reads the report */
-    if (WIFSIGNALED(status))
-        return judge_death(o, trace, WTERMSIG(status));
-    return WIFEXITED(status) ? WEXITSTATUS(status) : REPLAY_UNUSABLE;
+    const int code =
+        WIFSIGNALED(status) ? judge_death(o, trace, WTERMSIG(status)) : WEXITSTATUS(status);
+    if (o->marks_damage && (code == REPLAY_MISMATCH || trace->cannot_open))
+        mark_damage(o->dir);
+    return code;
 }
 
 /* ---- the command line ---- */

@@ -91,7 +91,8 @@ int replay_options_check(const struct args *a)
     const bool checks = args_given(a, "check-proof"), proves = args_given(a, "prove");
     const char *fitting =
         checks ? " check-proof head json "
-               : " prove data archive from-backup head out org copy memory progress json ";
+               : " prove data archive from-backup head out org copy mark-damage memory progress "
+                 "json ";
     for (const struct args_option *o = replay_options_table; o->name; o++) {
         if (!args_given(a, o->name))
             continue;
@@ -104,6 +105,8 @@ int replay_options_check(const struct args *a)
     if (args_given(a, "since") && args_given(a, "at") &&
         args_number(a, "since") > args_number(a, "at"))
         return args_refuse(a, "--since is later than --at");
+    if (args_given(a, "copy") && args_given(a, "mark-damage"))
+        return args_refuse(a, "--copy and --mark-damage exclude each other");
     if (args_given(a, "usage") && args_given(a, "from-backup"))
         return args_refuse(a, "--usage needs the whole log: leave out --from-backup");
     if (checks && !args_given(a, "head"))
@@ -148,6 +151,9 @@ const struct args_option replay_options_table[] = {
     {"old-programs", "DIR", .help = OLD_PROGRAMS_HELP},
     {"copy",
      .help = "treat the directory as a copy that nothing writes to, and do not use lock files"},
+    {"mark-damage",
+     .help = "mark a damaged log or state, so that the node reports it and repairs it at its next "
+             "start"},
     {"allow-empty", .help = "accept a new node without commands or checkpoint"},
     {"json", .help = "print one JSON object instead of the table"},
     {"org", "UUID",
@@ -196,6 +202,7 @@ void replay_options_read(struct replay_options *o, const struct args *a)
                                  .progress = args_given(a, "progress"),
                                  .allow_empty = args_given(a, "allow-empty"),
                                  .copy = args_given(a, "copy"),
+                                 .marks_damage = args_given(a, "mark-damage"),
                                  .spend = args_given(a, "spend"),
                                  .has_since = args_given(a, "since"),
                                  .since_us = args_number(a, "since"),

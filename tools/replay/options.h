@@ -26,7 +26,7 @@ struct replay_options {
     unsigned n_archives; /* 0: the log is whole */
     const char *usage;   /* NULL: no usage store is made */
     uint64_t memory_mib;
-    bool json, transactions, rates, log, progress, allow_empty, copy, spend;
+    bool json, transactions, rates, log, progress, allow_empty, copy, marks_damage, spend;
     bool has_since;
     int64_t since_us; /* 0: from the beginning */
     bool has_org;

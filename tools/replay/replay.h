@@ -35,8 +35,9 @@ enum replay_phase { REPLAY_OPENING, REPLAY_EXECUTING, REPLAY_COMPARING, REPLAY_T
 /* How far the scanning process is, in memory that it shares with its parent. Damaged LMDB pages may
  * end the scan by a signal; then this says where. */
 struct replay_trace {
-    volatile int phase;      /* enum replay_phase */
-    volatile uint64_t index; /* of the last entry executed */
+    volatile int phase;        /* enum replay_phase */
+    volatile uint64_t index;   /* of the last entry executed */
+    volatile bool cannot_open; /* Damage may be the cause, whatever the verdict is. */
 };
 
 /* What the report needs. */

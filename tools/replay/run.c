@@ -136,8 +136,14 @@ static bool compare_state(struct replay *r)
 static bool tail_was_replaced(struct replay *r)
 {
     struct replay_verdict ignored = {0};
-    if (!r->source.live || source_refresh(&r->source, &ignored) != 0)
+    if (!r->source.live)
         return false;
+    const uint64_t last = log_store_last(r->source.log);
+    const uint64_t last_term = log_store_term(r->source.log, last);
+    if (source_refresh(&r->source, &ignored) != 0)
+        return false;
+    if (log_store_term(r->source.log, last) != last_term) /* It may not have been read yet. */
+        return true;
     for (uint64_t i = term_runs_first(&r->tail_terms); i != 0 && i <= r->tail_terms.last; i++)
         if (log_store_term(r->source.log, i) != term_runs_of(&r->tail_terms, i))
             return true;
@@ -181,7 +187,8 @@ static bool execute_tail(struct replay *r)
 
 static bool begin(struct replay *r)
 {
-    if (source_open(&r->source, r->o, &r->verdict) != 0 || !replay_start(r))
+    r->trace->cannot_open = source_open(&r->source, r->o, &r->verdict) != 0;
+    if (r->trace->cannot_open || !replay_start(r))
         return false;
     r->began = true;
     if (r->o->usage && !replay_usage_open(&r->usage, r->o->usage, &r->verdict))

@@ -9,16 +9,18 @@
 
 #include <dirent.h>
 #include <fnmatch.h>
+#include <sys/stat.h>
 
 #define FIRST_SEGMENT "log/00000000000000000001"
 
 static struct args_option options[ARGS_OPTIONS_MAX];
 
-/* Returns whether holdfastctl offers this option of holdfast-replay. It has its own --json, and
- * leaves out --check-proof, which needs no installation. */
+/* Returns whether holdfastctl offers this option of holdfast-replay. It has its own --json, decides
+ * on --mark-damage itself, and leaves out --check-proof, which needs no installation. */
 static bool is_passed_on(const struct args_option *o)
 {
-    return strcmp(o->name, "json") != 0 && strcmp(o->name, "check-proof") != 0;
+    return strcmp(o->name, "json") != 0 && strcmp(o->name, "mark-damage") != 0 &&
+           strcmp(o->name, "check-proof") != 0;
 }
 
 void cmd_replay_init(void)
@@ -61,6 +63,13 @@ static bool needs_archive(const struct own_node *node, const char *data)
     return has_files;
 }
 
+static bool is_own_data(const struct own_node *node, const char *data)
+{
+    struct stat own, given;
+    return stat(node->data.text, &own) == 0 && stat(data, &given) == 0 &&
+           own.st_dev == given.st_dev && own.st_ino == given.st_ino;
+}
+
 static int run(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
@@ -89,6 +98,8 @@ static int run(void *ctx, const struct args *a)
     rights_resume(node.user);
     if (!args_given(a, "archive") && needs_archive(&node, data))
         own_node_add(&command, "--archive", node.archive.text);
+    if (!args_given(a, "copy") && is_own_data(&node, data))
+        own_node_add(&command, "--mark-damage", NULL);
     (void)rights_restore();
     return own_node_run(c, &node, &command);
 }
@@ -106,6 +117,7 @@ const struct args_command cmd_replay = {
     .exits = exits,
     .notes = "This runs holdfast-replay as the node's user. --data and --archive default to the "
              "node's directories. In a cluster created by 'holdfastctl init', it audits the first "
-             "node whose data is in the cluster directory.",
+             "node whose data is in the cluster directory. Damage to the node's own data appears "
+             "in 'holdfastctl status', and the node repairs it at its next start.",
     .example = "holdfastctl replay\n"
                "holdfastctl replay --from-backup /backup/2026-11-22"};
