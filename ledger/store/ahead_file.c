@@ -11,7 +11,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define ADVICE "restore it from a copy or re-seed this node"
+enum { BLOCKS = AHEAD_FILE_BYTES / AHEAD_BLOCK };
+
+/* The file as it was read. An unreadable block has zeros here. */
+struct image {
+    uint8_t bytes[AHEAD_FILE_BYTES];
+    bool is_unreadable[BLOCKS];
+};
 
 static int fail(struct store_why *why, int rv, const char *what, const char *dir)
 {
@@ -72,19 +78,6 @@ int ahead_file_open(const char *dir, struct store_why *why)
     return fd;
 }
 
-void ahead_file_prepare(const char *dir)
-{
-    char path[PATH_MAX];
-    struct store_why ignored;
-    if (access(files_path(dir, AHEAD_NAME, path), F_OK) == 0)
-        return;
-    const int fd = ahead_file_open(dir, &ignored);
-    if (fd >= 0)
-        (void)close(fd);
-    else
-        (void)unlink(path); /* After a failed flush, a later one would prove nothing. */
-}
-
 int ahead_file_write(int fd, const char *dir, const uint8_t *frame, size_t size, size_t offset,
                      struct store_why *why)
 {
@@ -98,24 +91,44 @@ int ahead_file_write(int fd, const char *dir, const uint8_t *frame, size_t size,
 
 /* ---- reading ---- */
 
-static int read_from(int fd, const char *dir, uint8_t *file, size_t offset, struct store_why *why)
+/* One bad block can fail a longer read, so after a failure each block is read by itself. */
+static int read_from(int fd, const char *dir, struct image *file, size_t offset,
+                     struct store_why *why)
 {
+    size_t step = AHEAD_FILE_BYTES;
+    memset(file->is_unreadable, 0, sizeof file->is_unreadable);
     while (offset < AHEAD_FILE_BYTES) {
-        const ssize_t n = pread(fd, file + offset, AHEAD_FILE_BYTES - offset, (off_t)offset);
+        const size_t size = step - offset % step;
+        const ssize_t n = pread(fd, file->bytes + offset, size, (off_t)offset);
         if (n == 0)
-            return store_why_set(why, -EUCLEAN, "%s/" AHEAD_NAME " is cut short: damaged; " ADVICE,
-                                 dir);
-        if (n < 0 && errno != EINTR)
-            return fail(why, -errno, "read", dir);
-        if (n > 0)
+            return store_why_set(why, -EUCLEAN, "%s/" AHEAD_NAME " is cut short: damaged", dir);
+        if (n > 0) {
             offset += (size_t)n;
+        } else if (errno == EIO && step > AHEAD_BLOCK) {
+            step = AHEAD_BLOCK;
+        } else if (errno == EIO) {
+            memset(file->bytes + offset, 0, size);
+            file->is_unreadable[offset / AHEAD_BLOCK] = true;
+            offset += size;
+        } else if (errno != EINTR) {
+            return fail(why, -errno, "read", dir);
+        }
     }
     return 0;
 }
 
+/* Both ends are multiples of AHEAD_BLOCK. */
+static bool has_unreadable_block(const struct image *file, size_t from, size_t to)
+{
+    for (size_t offset = from; offset < to; offset += AHEAD_BLOCK)
+        if (file->is_unreadable[offset / AHEAD_BLOCK])
+            return true;
+    return false;
+}
+
 /* A writer can overtake a read, which then misses one frame and sees the next. The missed frame is
  * complete by then, so only a frame that is bad in two reads is damaged. */
-static int read_frames(int fd, const char *dir, uint8_t *file, struct ahead_cursor *at,
+static int read_frames(int fd, const char *dir, struct image *file, struct ahead_cursor *at,
                        struct log_page *page, struct store_why *why)
 {
     size_t suspect = SIZE_MAX;
@@ -123,18 +136,19 @@ static int read_frames(int fd, const char *dir, uint8_t *file, struct ahead_curs
         int rv = read_from(fd, dir, file, at->offset, why);
         if (rv)
             return rv;
-        rv = ahead_frames_get(file, AHEAD_FILE_BYTES, at, page);
-        if (rv == 0)
-            return 0;
-        if (rv != -EUCLEAN)
+        rv = ahead_frames_get(file->bytes, AHEAD_FILE_BYTES, at, page);
+        if (rv && rv != -EUCLEAN)
             return fail(why, rv, "read", dir);
+        const size_t reach = ahead_frame_reach(file->bytes, AHEAD_FILE_BYTES, at);
+        const bool is_hidden = has_unreadable_block(file, at->offset, reach);
+        if (rv == 0 && !is_hidden)
+            return 0;
         if (at->offset == suspect)
-            break;
+            return store_why_set(
+                why, -EUCLEAN, "%s/" AHEAD_NAME " is damaged at byte %zu, entry %" PRIu64 "%s", dir,
+                at->offset, at->index + 1, is_hidden ? ": the disk cannot read a block" : "");
         suspect = at->offset;
     }
-    return store_why_set(why, -EUCLEAN,
-                         "%s/" AHEAD_NAME " is damaged at byte %zu, entry %" PRIu64 "; " ADVICE,
-                         dir, at->offset, at->index + 1);
 }
 
 int ahead_file_read(const char *dir, struct ahead_cursor *at, struct log_page *page,
@@ -144,12 +158,11 @@ int ahead_file_read(const char *dir, struct ahead_cursor *at, struct log_page *p
     const int fd = open(files_path(dir, AHEAD_NAME, path), O_RDONLY | O_CLOEXEC);
     if (fd < 0 && errno == ENOENT)
         return store_why_set(why, -EUCLEAN,
-                             "%s is missing, and the node did not stop cleanly: damaged; " ADVICE,
-                             path);
+                             "%s is missing, and the node did not stop cleanly: damaged", path);
     if (fd < 0)
         return fail(why, -errno, "open", dir);
     (void)posix_fadvise(fd, 0, 0, POSIX_FADV_RANDOM); /* Read-ahead would make large folios. */
-    uint8_t *file = malloc(AHEAD_FILE_BYTES);
+    struct image *file = malloc(sizeof *file);
     int rv;
     if (file)
         rv = read_frames(fd, dir, file, at, page, why);
@@ -162,4 +175,38 @@ int ahead_file_read(const char *dir, struct ahead_cursor *at, struct log_page *p
     free(file);
     (void)close(fd);
     return rv;
+}
+
+/* ---- preparing ---- */
+
+/* It asks the disk, because the cache could hide a bad block until the next crash. */
+static bool is_readable(const char *path)
+{
+    uint8_t bytes[16 * AHEAD_BLOCK];
+    const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return errno != ENOENT && errno != EIO;
+    (void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+    (void)posix_fadvise(fd, 0, 0, POSIX_FADV_RANDOM);
+    ssize_t n;
+    for (off_t offset = 0; (n = pread(fd, bytes, sizeof bytes, offset)) > 0;)
+        offset += n;
+    const bool has_failed = n < 0 && errno == EIO;
+    (void)close(fd);
+    return !has_failed;
+}
+
+/* A sound file is kept, because a full disk might not take a new one. */
+void ahead_file_prepare(const char *dir)
+{
+    char path[PATH_MAX];
+    struct store_why ignored;
+    if (is_readable(files_path(dir, AHEAD_NAME, path)))
+        return;
+    (void)unlink(path);
+    const int fd = ahead_file_open(dir, &ignored);
+    if (fd >= 0)
+        (void)close(fd);
+    else
+        (void)unlink(path); /* After a failed flush, a later one would prove nothing. */
 }

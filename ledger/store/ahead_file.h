@@ -13,6 +13,9 @@
  * Only frames of the current generation count. The generation is random and never leaves the disk,
  * so neither an old frame nor a payload can pass for a current frame. A frame is written only after
  * the previous one is durable. So a bad frame is a torn write if it is the last, and damage if not.
+ *
+ * A block that the disk cannot read is damage if it may hide an acknowledged frame, that is, if it
+ * lies within ahead_frame_reach of the last complete frame's end. Any later block is unused.
  */
 #ifndef HOLDFAST_LEDGER_STORE_AHEAD_FILE_H
 #define HOLDFAST_LEDGER_STORE_AHEAD_FILE_H
@@ -47,19 +50,24 @@ void ahead_frame_put(uint8_t *out, struct ahead_cursor *at, const struct log_app
  * The page has the entries before the cursor in any case. */
 __attribute__((warn_unused_result)) int
 ahead_frames_get(const uint8_t *file, size_t size, struct ahead_cursor *at, struct log_page *page);
+/* The end of the blocks that show whether the frame at the cursor was acknowledged. They are its
+ * first block, and if that has a current head, its other blocks and the first of the next frame. */
+size_t ahead_frame_reach(const uint8_t *file, size_t size, const struct ahead_cursor *at);
 
 /* Opens DIR/AHEAD for writing, and creates it if it is missing or short. The file must have no
  * current frames. Returns a descriptor of a durable file, or a negative errno. */
 __attribute__((warn_unused_result)) int ahead_file_open(const char *dir, struct store_why *why);
-/* Creates the file if it is missing, so that no commit waits for that. A failure is left to
- * ahead_file_open. */
+/* Creates the file if it is missing, so that no commit waits for that, and replaces it if a block
+ * is unreadable. It must have no current frames, so a power cut may leave it missing or short. A
+ * failure is left to ahead_file_open. */
 void ahead_file_prepare(const char *dir);
 /* One write and one flush. */
 __attribute__((warn_unused_result)) int ahead_file_write(int fd, const char *dir,
                                                          const uint8_t *frame, size_t size,
                                                          size_t offset, struct store_why *why);
 /* As ahead_frames_get, for DIR/AHEAD, to which another process may be writing. The entries that it
- * adds are durable. -EUCLEAN also if the file is missing or short. */
+ * adds are durable. -EUCLEAN also if the file is missing or short, or if an unreadable block may
+ * hide a frame. */
 __attribute__((warn_unused_result)) int ahead_file_read(const char *dir, struct ahead_cursor *at,
                                                         struct log_page *page,
                                                         struct store_why *why);

@@ -10,6 +10,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* Offsets in the head of a frame. */
 enum { SEQUENCE_AT = 8, FIRST_AT = 12, LENGTH_AT = 20, ENTRIES_SUM_AT = 24, HEAD_SUM_AT = 28 };
@@ -123,4 +124,12 @@ int ahead_frames_get(const uint8_t *file, size_t size, struct ahead_cursor *at,
         if (has_current_head(file + later, at->generation))
             rv = -EUCLEAN;
     return rv;
+}
+
+size_t ahead_frame_reach(const uint8_t *file, size_t size, const struct ahead_cursor *at)
+{
+    size_t reach = at->offset + AHEAD_BLOCK;
+    if (at->offset < size && has_current_head(file + at->offset, at->generation))
+        reach += padded(base_get_le(file + at->offset + LENGTH_AT, 4));
+    return MIN(reach, size);
 }

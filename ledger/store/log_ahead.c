@@ -113,10 +113,8 @@ static int read_generation(struct log_store *s, uint64_t *generation, struct sto
     segment_path(s, tail(s)->first, "", path);
     const int rv = get_mark(tail(s)->env, &mark);
     if (rv == MDB_CORRUPTED)
-        return store_why_set(why, -EUCLEAN,
-                             "%s: its mark for %s/" AHEAD_NAME " is damaged; restore it from a "
-                             "copy or re-seed this node",
-                             path, s->dir);
+        return store_why_set(why, -EUCLEAN, "%s: its mark for %s/" AHEAD_NAME " is damaged", path,
+                             s->dir);
     if (rv)
         return env_fail(why, rv, "read", path);
     if (mark.format > MARK_FORMAT)

@@ -11,6 +11,8 @@
  *   bytes 32..47  two values (int64) to add to the monotonic and the real time, microseconds
  *   byte  48      which of them counts; the test writes the other, so no reader sees half a value
  *   byte  49      1: the test is stepping that time
+ *   bytes 56..79  an inode, and the start and end of a range of its bytes (uint64 each): a pread that
+ *                 touches the range fails with EIO
  * Without the variable everything passes through.
  *
  * HOLDFAST_SHIM_LOOPS names a folder of tests/e2e/lib/fast-clock.mjs. A process with an event loop
@@ -51,6 +53,7 @@ struct control {
     volatile int64_t passed_us[2];
     volatile uint8_t passed_slot;
     volatile uint8_t stepping;
+    volatile uint64_t bad_inode, bad_from, bad_to;
 };
 static struct control none;
 static struct control *control = &none;
@@ -163,6 +166,15 @@ int msync(void *p, size_t n, int flags)
     if (flags & MS_SYNC)
         flush_slowly();
     return fails(control->sync_errno) ? -1 : real(p, n, flags);
+}
+
+ssize_t pread(int fd, void *p, size_t n, off_t at)
+{
+    REAL(pread);
+    struct stat st;
+    const bool is_bad = (uint64_t)at < control->bad_to && (uint64_t)at + n > control->bad_from &&
+                        fstat(fd, &st) == 0 && st.st_ino == control->bad_inode;
+    return is_bad && fails(EIO) ? -1 : real(fd, p, n, at);
 }
 
 ssize_t pwrite(int fd, const void *p, size_t n, off_t at)

@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // Damage to a node's log is found, and repaired from a copy. Without one, the gap is named and no charge is lost.
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, existsSync, readFileSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+    appendFileSync, copyFileSync, cpSync, existsSync, linkSync, readFileSync, readdirSync, renameSync, rmSync, statSync, truncateSync, writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
+import { Shim } from '../chaos/lib/shim.mjs';
 import { Daily, FIRST_FILE, HOUR_MS } from './lib/daily.mjs';
 import { Life } from './lib/life/life.mjs';
 import { todaysPrograms } from './lib/life/time.mjs';
-import { program } from './lib/place.mjs';
+import { program, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { editStoreFile, zeroPagesWith } from './lib/state-file.mjs';
 import { importPrices, nodesAgree, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const NEEDS_ATTENTION = 4;
+const BLOCK_BYTES = 4096;
 
 function flipIn(path, name) {
     editStoreFile(path, (file) => {
@@ -183,6 +187,102 @@ test('a single node stops at a damaged write-ahead file, and salvage saves the e
     assert.match(saved.stderr, /lacks any entries after \d+/);
     assert.doesNotMatch(saved.stderr, /entries before/);
     assert.equal(saved.orgs, sound);
+});
+
+/** Like start, on a disk that the test can give an unreadable block in node 1's write-ahead file. */
+async function startWithBadBlock(t, options) {
+    const folder = temporary(t), shim = new Shim(folder, 'disk');
+    const node = await start(t, { ...options, env: shim.env }), file = join(node.log, 'AHEAD');
+    const inode = () => statSync(file, { bigint: true }).ino;
+    await node.write('in-a-frame');
+    return {
+        ...node, inode,
+        breakBlock(number) {
+            linkSync(file, join(folder, `${inode()}`)); // No later file can get this inode.
+            shim.readFails(inode(), number * BLOCK_BYTES, (number + 1) * BLOCK_BYTES);
+        },
+    };
+}
+
+test('an unreadable block of the write-ahead file stops a single node only if it may hide an entry', async (t) => {
+    const node = await startWithBadBlock(t), { daily, cluster } = node;
+
+    await t.test('an unused block harms nothing, and the next start replaces the file', async () => {
+        const old = node.inode();
+        node.breakBlock(400);
+        await daily.day();
+        await node.replaysFromEntry1();
+        const before = await node.orgs();
+        const beside = await node.salvage('beside');
+        await cluster.killNode(1);
+        await node.replaysFromEntry1();
+        for (const saved of [beside, await node.salvage('crashed')]) {
+            assert.doesNotMatch(saved.stderr, /damaged/);
+            assert.equal(saved.orgs, before);
+        }
+        await cluster.startNode(1);
+        await node.write('after-the-start');
+        assert.notEqual(node.inode(), old);
+        assert.deepEqual([await node.lines('damage'), await node.lines('repaired')], [[], []]);
+    });
+    await t.test('a running node still has the entries of a used block, so a restart loses nothing', async () => {
+        const before = await node.orgs();
+        node.breakBlock(0);
+        assert.match((await daily.attempt()).problem, /^the log is damaged: restart the node.*cannot read a block/);
+        await node.restart();
+        assert.equal(await node.orgs(), before);
+        await daily.day();
+        assert.deepEqual(await node.lines('damage'), []);
+    });
+    await t.test('after a crash, a used block leads to salvage', async () => {
+        await node.write('before-the-crash');
+        const before = await node.orgs();
+        await cluster.killNode(1);
+        node.breakBlock(0);
+        await assert.rejects(cluster.startNode(1), /the end of its log is damaged.*AHEAD.*cannot read a block.*salvage/);
+        const saved = await node.salvage('salvaged');
+        assert.match(saved.stderr, /lacks any entries after \d+/);
+        assert.equal(saved.orgs, before);
+    });
+});
+
+test('a node of three is seeded if an unreadable block may hide an entry', async (t) => {
+    const node = await startWithBadBlock(t, { nodes: 3 }), { cluster } = node;
+    await cluster.killNode(1);
+    node.breakBlock(0);
+    await node.daily.work();
+    await cluster.startNode(1);
+    await node.repairs(1);
+    assert.ok(existsSync(join(node.data, 'log.before-seed')));
+    assert.equal((await nodesAgree(cluster)).chains_agree, true);
+});
+
+test('holdfastctl replay reports damage to the node, but only in its own data', async (t) => {
+    const node = await start(t), { daily, cluster } = node;
+    const copy = join(cluster.dir, 'copy'), marks = () => [node.data, copy].map((dir) => existsSync(join(dir, 'log/DAMAGED')));
+    const replay = async (...args) => (await cluster.tryCtl('replay', ...args)).status;
+    await node.write('found-by-replay');
+    await daily.day();
+    assert.equal(await replay('--expect-head', `2:${'0'.repeat(64)}`), 1);
+    await node.restart(() => {
+        node.flip('found-by-replay');
+        cpSync(node.data, copy, { recursive: true });
+    });
+    assert.deepEqual([await replay('--data', copy), await replay('--copy'), (await cluster.replay(1)).status], [1, 1, 1]);
+    assert.deepEqual(marks(), [false, false]);
+
+    const found = await cluster.tryCtl('replay');
+    assert.equal(found.status, 1);
+    assert.match(found.stderr, /the log is damaged: restart the node/);
+    assert.deepEqual(marks(), [true, false]);
+    assert.equal((await node.lines('damage'))[0].text, 'The log of node 1 is damaged.');
+    await node.restart();
+    await node.repairs(1);
+    assert.equal(await replay(), 0);
+
+    truncateSync(node.segments()[0], 0);
+    assert.equal(await replay('--data', `${node.data}/`), 2);
+    assert.deepEqual(marks(), [true, false], 'a segment that does not open is damage, too');
 });
 
 test('a single node stops if its log opens but has lost its end, and salvage saves its state', async (t) => {

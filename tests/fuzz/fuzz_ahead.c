@@ -86,6 +86,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     const int rv = ahead_frames_get(file, FILE_BYTES, &at, &page);
     FUZZ_HOLDS(rv == 0 || rv == -EUCLEAN);
     FUZZ_HOLDS(at.offset <= FILE_BYTES && at.index == start.index + page.n);
+    const size_t reach = ahead_frame_reach(file, FILE_BYTES, &at);
+    FUZZ_HOLDS(reach <= FILE_BYTES && reach % AHEAD_BLOCK == 0);
+    FUZZ_HOLDS(reach > at.offset || at.offset == FILE_BYTES);
     for (unsigned i = 0; i < page.n; i++) {
         FUZZ_HOLDS(page.entries[i].index == FIRST_INDEX + i);
         FUZZ_HOLDS(i == 0 || page.entries[i].term >= page.entries[i - 1].term);

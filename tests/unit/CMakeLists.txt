@@ -49,7 +49,8 @@ hf_unit_test(intake holdfast_node)
 hf_unit_test(crowd holdfast_node)
 hf_unit_test(log_ahead holdfast_store)
 target_link_options(test_log_ahead PRIVATE
-    -Wl,--wrap=pwrite,--wrap=fdatasync,--wrap=rename,--wrap=mdb_txn_commit,--wrap=ahead_frames_get)
+    -Wl,--wrap=pwrite,--wrap=fdatasync,--wrap=rename,--wrap=mdb_txn_commit,--wrap=ahead_frames_get
+    -Wl,--wrap=pread,--wrap=closedir)
 hf_unit_test(log_store holdfast_store)
 target_link_options(test_log_store PRIVATE -Wl,--wrap=rename)
 hf_unit_test(ctl holdfast_ctl)

@@ -7,9 +7,11 @@
  */
 #include "ledger/store/ahead_file.h"
 #include "ledger/store/entry_codec.h"
+#include "ledger/store/env.h"
 #include "ledger/store/log_thread.h"
 #include "tests/unit/store_tmp.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <lmdb.h>
@@ -18,6 +20,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/param.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 // cmocka needs these before it
@@ -53,6 +56,10 @@ static struct {
     int write_errno, flush_errno, commit_errno;
     unsigned writes, flushes, commits, cuts;
     void (*on_frames_read)(uint8_t *file); /* called once */
+    void (*before_read)(void);             /* likewise */
+    void (*on_listed)(void);               /* likewise, when a directory has been read */
+    ino_t bad_inode;                       /* This file's block `bad_block` cannot be read. */
+    size_t bad_block;
     sem_t *on_commit;
 } rig;
 
@@ -231,12 +238,43 @@ static void die_in_commit(MDB_txn *txn, int (*commit)(MDB_txn *))
           mdb_txn_begin(env, NULL, 0, &txn) != 0 || write(fd, head, sizeof head) != sizeof head);
 }
 
+static void call_once(void (**hook)(void))
+{
+    void (*call)(void) = *hook;
+    *hook = NULL;
+    if (call)
+        call();
+}
+
 /* NOLINTBEGIN(bugprone-reserved-identifier) */
+__typeof__(pread) __real_pread, __wrap_pread;
+__typeof__(closedir) __real_closedir, __wrap_closedir;
 __typeof__(pwrite) __real_pwrite, __wrap_pwrite;
 __typeof__(fdatasync) __real_fdatasync, __wrap_fdatasync;
 __typeof__(mdb_txn_commit) __real_mdb_txn_commit, __wrap_mdb_txn_commit;
 __typeof__(rename) __real_rename, __wrap_rename;
 __typeof__(ahead_frames_get) __real_ahead_frames_get, __wrap_ahead_frames_get;
+
+/* As the kernel does, it first returns the bytes before a bad block. */
+ssize_t __wrap_pread(int fd, void *p, size_t n, off_t at)
+{
+    struct stat st;
+    const size_t bad = rig.bad_block * AHEAD_BLOCK, from = (size_t)at;
+    call_once(&rig.before_read);
+    if (fstat(fd, &st) != 0 || st.st_ino != rig.bad_inode || from >= bad + AHEAD_BLOCK)
+        return __real_pread(fd, p, n, at);
+    if (from < bad)
+        return __real_pread(fd, p, MIN(n, bad - from), at);
+    errno = EIO;
+    return -1;
+}
+
+int __wrap_closedir(DIR *d)
+{
+    const int rv = __real_closedir(d);
+    call_once(&rig.on_listed);
+    return rv;
+}
 
 ssize_t __wrap_pwrite(int fd, const void *p, size_t n, off_t at)
 {
@@ -647,7 +685,139 @@ static void a_damaged_entry_in_a_segment_is_named(void **state)
     log_store_close(bad);
 }
 
+/* ---- unreadable blocks ---- */
+
+static ino_t inode_of(const char *name)
+{
+    struct stat st;
+    assert_int_equal(stat(store_tmp_path(name), &st), 0);
+    return st.st_ino;
+}
+
+/* Leaves a crashed log in "bad". */
+static void crash_with_bad_block(size_t block)
+{
+    copy_log("log", "bad");
+    rig.bad_inode = inode_of("bad/" AHEAD_NAME);
+    rig.bad_block = block;
+}
+
+static uint64_t salvaged_last(const char *name)
+{
+    const struct log_store_config config = {.skips_bad_frames = true};
+    struct log_store *log;
+    assert_int_equal(log_store_open(&log, store_tmp_path(name), LOG_STORE_COPY, &config, &why), 0);
+    const uint64_t last = check(log);
+    log_store_close(log);
+    return last;
+}
+
+/* Entry 14 is in block 0, entries 15 to 17 in blocks 1 and 2, and entry 18 in block 3. Folded frames
+ * follow, up to block 11. */
+static void start_with_long_frame(void)
+{
+    start(0, 12);
+    assert_int_equal(log_store_fold(rig.log, &why), 0);
+    append(1, 1);
+    append(3, 1);
+    append(1, 1);
+}
+
+static void an_unreadable_block_is_damage_only_if_it_may_hide_a_frame(void **state)
+{
+    (void)state;
+    static const uint64_t sound_last[] = {13, 14, 14, 17, 18};
+    static const size_t unused[] = {5, 11, 12, AHEAD_FILE_BYTES / AHEAD_BLOCK - 1};
+    start_with_long_frame();
+    for (size_t block = 0; block < sizeof sound_last / sizeof *sound_last; block++) {
+        crash_with_bad_block(block);
+        assert_damaged("bad", "the disk cannot read a block");
+        assert_int_equal(salvaged_last("bad"), sound_last[block]);
+    }
+    for (size_t i = 0; i < sizeof unused / sizeof *unused; i++) {
+        crash_with_bad_block(unused[i]);
+        assert_int_equal(check_copy("bad"), 18);
+        log_store_close(open_log("bad", LOG_STORE_WRITE, 0));
+        rig.bad_block = 0; /* No frame is current after a start. */
+        assert_int_equal(check_copy("bad"), 18);
+    }
+}
+
+static void an_unreadable_block_does_not_make_a_bad_frame_look_torn(void **state)
+{
+    (void)state;
+    start_with_long_frame();
+    crash_with_bad_block(3);
+    store_tmp_damage(store_tmp_path("bad/" AHEAD_NAME), 2L * AHEAD_BLOCK + 100, 4);
+    assert_damaged("bad", "is damaged at byte 4096, entry 15");
+    crash_with_bad_block(2); /* The frame behind the block is still seen. */
+    store_tmp_damage(store_tmp_path("bad/" AHEAD_NAME), AHEAD_BLOCK, 4);
+    assert_damaged("bad", "is damaged at byte 4096, entry 15");
+    crash_with_bad_block(5); /* This one is torn. */
+    store_tmp_damage(store_tmp_path("bad/" AHEAD_NAME), 3L * AHEAD_BLOCK + 100, 4);
+    assert_int_equal(check_copy("bad"), 17);
+}
+
+static void a_start_replaces_the_file_only_if_a_block_is_unreadable(void **state)
+{
+    (void)state;
+    start(0, 2);
+    /* A second name keeps the new file from getting the same inode. */
+    assert_int_equal(link(store_tmp_path(FILE_PATH), store_tmp_path("old")), 0);
+    for (unsigned is_bad = 0; is_bad < 2; is_bad++) {
+        log_store_close(rig.log);
+        if (is_bad)
+            rig.bad_inode = inode_of("old");
+        rig.log = open_log("log", LOG_STORE_WRITE, 0);
+        log_store_write_ahead(rig.log);
+        assert_int_equal(inode_of(FILE_PATH) != inode_of("old"), is_bad);
+        rig.cuts_power = true;
+        maybe_cut_power();
+        append(1, 1);
+        rig.cuts_power = false;
+        assert_int_equal(check_copy("log"), rig.acknowledged.last);
+    }
+}
+
 /* ---- readers beside the writer ---- */
+
+static void lengthen_segment(void)
+{
+    for (unsigned i = 0; i < 4; i++)
+        append(BATCH_MAX, 1);
+    assert_int_equal(log_store_fold(rig.log, &why), 0);
+}
+
+static void a_segment_that_grows_while_it_is_opened_is_not_cut_short(void **state)
+{
+    (void)state;
+    char dir[PATH_MAX];
+    MDB_env *env;
+    start(0, 1);
+    (void)snprintf(dir, sizeof dir, "%s/log/00000000000000000001", store_tmp_root);
+    rig.before_read = lengthen_segment;
+    assert_int_equal(env_open(&env, dir, ENV_COPY, 0, 0, &why), 0);
+    assert_null(rig.before_read);
+    env_close(env);
+}
+
+static void replace_newest_segment(void)
+{
+    assert_int_equal(try_append(5, 1, 2), 0);
+}
+
+static void a_segment_that_a_new_leader_replaces_is_no_gap(void **state)
+{
+    (void)state;
+    start(SMALL_SEGMENT, 0);
+    while (log_store_segments(rig.log) < 2)
+        append(BATCH_MAX, 1);
+    struct log_store *reader = open_log("log", LOG_STORE_COPY, 0);
+    rig.on_listed = replace_newest_segment;
+    assert_int_equal(log_store_refresh(reader, &why), 0);
+    assert_int_equal(check(reader), 5);
+    log_store_close(reader);
+}
 
 static void miss_second_frame(uint8_t *file)
 {
@@ -749,6 +919,11 @@ int main(void)
         TEST(a_missing_or_short_file_is_damage_only_after_a_crash),
         TEST(old_frames_and_payloads_that_resemble_frames_are_ignored),
         TEST(a_damaged_entry_in_a_segment_is_named),
+        TEST(an_unreadable_block_is_damage_only_if_it_may_hide_a_frame),
+        TEST(an_unreadable_block_does_not_make_a_bad_frame_look_torn),
+        TEST(a_start_replaces_the_file_only_if_a_block_is_unreadable),
+        TEST(a_segment_that_grows_while_it_is_opened_is_not_cut_short),
+        TEST(a_segment_that_a_new_leader_replaces_is_no_gap),
         TEST(a_reader_that_the_writer_overtakes_finds_no_gap_and_no_damage),
         TEST(a_node_that_is_killed_in_a_fold_restarts_beside_a_reader),
     };

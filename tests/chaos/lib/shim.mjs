@@ -6,7 +6,7 @@ import { preloading } from '../../e2e/lib/place.mjs';
 
 export const ERRNO = { EIO: 5, ENOSPC: 28 };
 const FAULT_BYTES = 32;
-const BYTES = 56;
+const BYTES = 80;
 
 export class Shim {
     #slot = 0;
@@ -56,6 +56,16 @@ export class Shim {
 
     writeFails(code) {
         this.#errno(code, 12);
+    }
+
+    /**
+     * Makes a range of a file unreadable. A file that replaces it is sound, unless it gets the same inode.
+     * @param {bigint} inode
+     * @param {number} from
+     * @param {number} to
+     */
+    readFails(inode, from, to) {
+        this.#put(Buffer.from(BigUint64Array.of(inode, BigInt(from), BigInt(to)).buffer), 56);
     }
 
     /** What the file system says is free. */
