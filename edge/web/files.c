@@ -2,6 +2,7 @@
 #include "edge/web/files.h"
 
 #include "edge/web/embedded.h"
+#include "proto/budget.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 
@@ -13,8 +14,23 @@ static const char policy[] =
     "form-action 'none'; frame-ancestors 'none'; base-uri 'none'; "
     "require-trusted-types-for 'script'; trusted-types 'none'";
 
+/* The templates of `budget put --template`, one JSON object on each line. */
+#define LINE(name, window, limit, soft, mode)                                                      \
+    "{\"name\":\"" #name "\",\"window\":\"" #window "\",\"limit\":" #limit                         \
+    ",\"soft_limit\":" #soft ",\"mode\":\"" #mode "\"}\n"
+#define TAG(name, window, limit, soft, mode) #name "." #window "." #limit "." #soft "." #mode "."
+static const struct edge_web_file templates = {
+    .path = "/web/budget-templates.ndjson",
+    .type = "application/x-ndjson",
+    .etag = "\"" PROTO_TEMPLATES(TAG) "\"",
+    .bytes = PROTO_TEMPLATES(LINE),
+    .len = sizeof(PROTO_TEMPLATES(LINE)) - 1,
+};
+
 static const struct edge_web_file *find(const char *path)
 {
+    if (strcmp(path, templates.path) == 0)
+        return &templates;
     if (strcmp(path, "/") == 0)
         path = "/web/index.html";
     for (const struct edge_web_file *file = edge_web_files; file->path != NULL; file++)

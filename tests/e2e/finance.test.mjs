@@ -68,7 +68,7 @@ test('F70_will_we_pass_the_budget', async () => {
 
     await walk();
     assert.deepEqual(await page.locator('.figures dt').allTextContents(), ['Left to spend', 'Spent', 'Forecast', 'Failed', 'Refused']);
-    assert.deepEqual((await page.locator('main h2').allTextContents()).slice(0, 4), ['Spend by team', 'Most refused keys', 'Budgets at risk', 'Top keys']);
+    assert.deepEqual((await page.locator('main h2').allTextContents()).slice(0, 4), ['Most refused keys', 'Budgets at risk', 'Top keys', 'Spend by team']);
     const [shown, over, limit] = await amounts(page.locator('.figure', { hasText: 'Forecast' }));
     assert.ok(Math.abs(shown / 1e9 - forecast) < 0.03); // it falls while no call comes
     assert.deepEqual([over, limit], [shown - 55e9, 55e9]);

@@ -134,7 +134,7 @@ test('F46_a_new_budget_asks_who_how_much_and_how_often', async () => {
     await visit(page, 'Budgets');
     await pressButton(page, 'New budget');
     await dialog.waitFor();
-    assert.deepEqual(await dialog.locator('label:visible').allTextContents(), ['Applies to', 'Limit ($)', 'Resets']);
+    assert.deepEqual(await dialog.locator('label:visible').allTextContents(), ['Applies to', 'Limit ($)', 'Resets', 'Count what was already spent in this window']);
     await submit('Cancel');
 });
 

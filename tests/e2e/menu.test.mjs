@@ -54,7 +54,7 @@ test('F46_seven_entries_lead_to_all_pages_and_none_speaks_of_selling', async () 
     }
 });
 
-test('F46_the_forms_offer_no_customer_and_all_time_is_searched_for_one_only_once', async () => {
+test('F46_the_form_of_a_limit_offers_no_customer_and_all_time_is_searched_for_one_only_once', async () => {
     const { created } = await machine.ctl('org', 'show');
     const searches = [], hour = new Date().setUTCMinutes(0, 0, 0);
     const note = (request) => request.url().includes('by=customer') && searches.push(new URL(request.url()).searchParams.get('since'));
@@ -67,7 +67,7 @@ test('F46_the_forms_offer_no_customer_and_all_time_is_searched_for_one_only_once
         await visit(owner, title);
         await pressButton(owner, form);
         await owner.getByLabel('Applies to').waitFor();
-        assert.doesNotMatch(await owner.getByLabel('Applies to').innerText(), /customer/i);
+        assert.equal(/customer/i.test(await owner.getByLabel('Applies to').innerText()), title === 'Budgets', title);
         await owner.keyboard.press('Escape');
     }
     owner.off('request', note);

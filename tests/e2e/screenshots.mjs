@@ -22,7 +22,7 @@ test('screenshots', async (t) => {
     const page = await browser.newPage({ viewport: DESKTOP });
     await page.goto(demo.link);
     await titled(page, 'Overview');
-    const lastCard = await page.locator('section', { hasText: 'Who is refused' }).last().boundingBox();
+    const lastCard = await page.locator('section', { hasText: 'Spend by team' }).last().boundingBox();
     await page.setViewportSize({ ...DESKTOP, height: Math.ceil(lastCard.y + lastCard.height) + MARGIN_PX });
     const input = await page.screenshot();
     writeFileSync(join(root, 'docs/dashboard.png'), execFileSync('pngquant', ['--nofs', '128', '-'], { input }));

@@ -53,6 +53,9 @@ async function request(address, options, ifSilent) {
 /** @type {<P extends Path>(path: P, query?: object) => Promise<Answer<P>>} */
 export const get = (path, query) => request(url(path, query), {}, 'Holdfast is not responding.');
 
+/** A data file of the dashboard. @type {(name: string) => Promise<any>} */
+export const getFile = (name) => request(`web/${name}`, {}, 'Holdfast is not responding.');
+
 const SILENT_CHANGE = 'Holdfast did not respond. Check whether the change was made before you try again.';
 
 /** @type {(body: object, token?: string) => RequestInit} */

@@ -43,6 +43,10 @@ export const clock = times(CLOCK);
 export const minute = times({ ...DAY, ...CLOCK });
 export const second = times({ ...DAY, ...CLOCK, second: '2-digit' });
 
+// A budget's window after an amount.
+export const THIS = { monthly: 'this month', weekly: 'this week', daily: 'today', hourly: 'this hour', absolute: 'in total' };
+export const PER = { monthly: 'a month', weekly: 'a week', daily: 'a day', hourly: 'an hour', absolute: 'in total' };
+
 export const SCOPES = {
     org: 'Whole organisation', team: 'Team', key: 'Key', member: 'Member', customer: 'Customer', user: 'User', agent: 'Agent',
     session: 'Session', env: 'Environment', model: 'Model', provider: 'Provider',

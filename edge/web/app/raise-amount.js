@@ -6,7 +6,7 @@ const DECIMALS = 9;
 const NANOS_PER_DOLLAR = 10n ** BigInt(DECIMALS);
 
 /** Reads dollars as people type them: "12.5", "$5", "5 USD" or ".5". @param {string} text */
-function nanosOf(text) {
+export function nanosOf(text) {
     const number = text.normalize('NFKC').replace(/^(US\$|\$|USD)|(\$|USD)$/i, '').trim();
     const [, whole = '', fraction = ''] = /^(\d*)(?:\.(\d{0,9}))?$/.exec(number) ?? [];
     if (whole === '' && fraction === '') {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Why a call was refused, from the members `reason`, `refusal` and `why` of its row.
-import { capital, count, exactDollars, minute, plural, whose, zone } from './format.js';
+import { capital, count, dollars, fineDollars, minute, money, plural, whose, zone } from './format.js';
 import { link } from './route.js';
 import { h } from './ui/dom.js';
 
@@ -8,6 +8,7 @@ import { h } from './ui/dom.js';
 /**
  * @typedef {Row<'calls'>} Call
  * @typedef {Call['refusal']} Refusal
+ * @typedef {{ name: string, action?: unknown }} Current the refusing budget's name today, and what stands beside it
  */
 
 // The ledger's codes that do not read as words.
@@ -28,8 +29,6 @@ function owner({ refusal: { scope, name, subject, shared }, email }) {
 }
 
 /** @param {Refusal} refusal */
-const budgetName = ({ label, budget }) => (label ? `“${label}”` : `#${budget}`);
-/** @param {Refusal} refusal */
 const childName = ({ label }) => (label ? `Child key “${label}”` : 'A child key');
 /** @param {Refusal} refusal */
 const windowOf = ({ window }) => (window === 'absolute' ? 'in total' : window);
@@ -40,29 +39,36 @@ const rateOf = (call) => `${counted(call, call.refusal.rate_limit)} ${call.reaso
 /** @type {(page: string, text: string) => HTMLElement} */
 const to = (page, text) => h('a', { href: link(page) }, text);
 
-/** @param {Refusal} refusal */
-const heldAndNeeded = (refusal) => [
-    ['On hold', exactDollars(refusal.held_nanos)],
-    ['Of that, unconfirmed', refusal.unconfirmed_nanos && exactDollars(refusal.unconfirmed_nanos)],
-    [refusal.kind === 'credit' ? 'Free to spend' : 'Left', exactDollars(refusal.left_nanos)],
-    ['Left of the credit line', refusal.credit_left_nanos && exactDollars(refusal.credit_left_nanos)],
-    ['The call needed', `up to ${exactDollars(refusal.needed_nanos)}`],
-];
+/** @param {Call} call @param {Current} [current] */
+const budgetFact = (call, current) => ['Budget',
+    h('div.inline', to('budgets', current?.name ?? (call.refusal.label || owner(call))), current?.action)];
+
+/** What was left and what was needed keep more digits if they would look equal. @param {Refusal} refusal */
+function heldAndNeeded(refusal) {
+    const format = dollars(refusal.left_nanos) === dollars(refusal.needed_nanos) ? fineDollars : dollars;
+    return [
+        ['On hold', money(refusal.held_nanos)],
+        ['Of that, unconfirmed', refusal.unconfirmed_nanos && money(refusal.unconfirmed_nanos)],
+        [refusal.kind === 'credit' ? 'Free to spend' : 'Left', money(refusal.left_nanos, format)],
+        ['Left of the credit line', refusal.credit_left_nanos && money(refusal.credit_left_nanos)],
+        ['The call needed', ['up to ', money(refusal.needed_nanos, format)]],
+    ];
+}
 
 /** Only that room keeps out a call that fits what is left of a budget. @param {Refusal} refusal */
 const growthRoom = ({ needed_nanos, left_nanos }) => ['Kept free',
     needed_nanos > 0 && needed_nanos <= left_nanos && 'Half of what running streams held, so that they could grow'];
 
-/** @type {Record<string, { line: (call: Call, refusal: Refusal) => string, facts: (call: Call, refusal: Refusal) => unknown[][] }>} */
+/** @type {Record<string, { line: (call: Call, refusal: Refusal) => string, facts: (call: Call, refusal: Refusal, current?: Current) => unknown[][] }>} */
 const KINDS = {
     budget: {
-        line: (call, refusal) => `${refusal.scope === 'member' ? 'Member' : owner(call)}, ${windowOf(refusal)} ${budgetName(refusal)}`,
-        facts: (call, refusal) => [
-            ['Budget', to('budgets', budgetName(refusal))],
+        line: (call, refusal) => `${refusal.scope === 'member' ? 'Member' : owner(call)}, ${windowOf(refusal)}${refusal.label ? ` “${refusal.label}”` : ''}`,
+        facts: (call, refusal, current) => [
+            budgetFact(call, current),
             ['For', owner(call) + (refusal.some_models ? ', only some models' : '')],
             ['Window', capital(windowOf(refusal)) + (refusal.reset ? `, until ${minute(refusal.reset)} ${zone()}` : '')],
-            ['Limit', exactDollars(refusal.limit_nanos)],
-            ['Spent', exactDollars(refusal.spent_nanos)],
+            ['Limit', money(refusal.limit_nanos)],
+            ['Spent', money(refusal.spent_nanos)],
             ...heldAndNeeded(refusal),
             growthRoom(refusal),
         ],
@@ -71,23 +77,24 @@ const KINDS = {
         line: (call, refusal) => childName(refusal),
         facts: (call, refusal) => [
             ['Budget', h('a', { href: link('keys', { tree: refusal.subject }) }, childName(refusal))],
-            ['Limit', exactDollars(refusal.limit_nanos)],
-            ['Spent', exactDollars(refusal.spent_nanos)],
+            ['Limit', money(refusal.limit_nanos)],
+            ['Spent', money(refusal.spent_nanos)],
             ...heldAndNeeded(refusal),
             growthRoom(refusal),
         ],
     },
     limit: {
         line: (call) => `${owner(call)}, ${rateOf(call)}`,
-        facts: (call, refusal) => [
-            ['Rate limit', refusal.budget ? to('budgets', `${rateOf(call)}, above the soft limit of budget #${refusal.budget}`) : to('limits', rateOf(call))],
+        facts: (call, refusal, current) => [
+            ['Rate limit', refusal.budget ? `${rateOf(call)}, above the budget’s soft limit` : to('limits', rateOf(call))],
+            refusal.budget ? budgetFact(call, current) : [],
             ['For', owner(call) + (refusal.some_models ? ', only some models' : '')],
             ['Left', counted(call, refusal.rate_left)],
             ['The call needed', counted(call, refusal.rate_needed)],
         ],
     },
     credit: {
-        line: (call, refusal) => `${exactDollars(refusal.left_nanos + refusal.credit_left_nanos)} was free to spend`,
+        line: (call, refusal) => `${dollars(refusal.left_nanos + refusal.credit_left_nanos)} was free to spend`,
         facts: (call, refusal) => heldAndNeeded(refusal),
     },
     guardrail: {
@@ -102,10 +109,10 @@ const kindOf = ({ refusal }) => (refusal?.kind === 'budget' && !refusal.budget ?
 /** Which budget, limit or rule it was, in a few words. @param {Call} call */
 export const refusedBy = (call) => kindOf(call)?.line(call, call.refusal);
 
-/** Pairs of title and value; a value may be empty. @param {Call} call */
-export function refusalFacts(call) {
+/** Pairs of title and value; a value may be empty. @param {Call} call @param {Current} [current] */
+export function refusalFacts(call, current) {
     const kind = kindOf(call);
     return kind
-        ? [...kind.facts(call, call.refusal), ['Counted together', call.refused > 1 && `${count(call.refused)} such calls within a second. The figures are those of the first.`]]
+        ? [...kind.facts(call, call.refusal, current), ['Counted together', call.refused > 1 && `${count(call.refused)} such calls within a second. The figures are those of the first.`]]
         : [['Why', call.why]];
 }

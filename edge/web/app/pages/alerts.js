@@ -2,7 +2,7 @@
 // Alerts about spending, and the channels that get them.
 import { get, post } from '../api.js';
 import { hasBalance } from '../credit.js';
-import { dollars, minute, money, sentence, whose, zone } from '../format.js';
+import { PER, dollars, minute, money, sentence, whose, zone } from '../format.js';
 import { link } from '../route.js';
 import { ask, askWhy, choiceField, moneyField, onlyIf, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
 import { seesAll } from '../sight.js';
@@ -10,7 +10,7 @@ import { h } from '../ui/dom.js';
 import { adviceFor, mailServerFold, mailServerSteps } from '../ui/mail-server.js';
 import { doneWithNotice, secondName, sentences } from '../ui/names.js';
 import { addButton, badge, banner, button, card, empty, heading, named, pager, rowActions, setting, table } from '../ui/parts.js';
-import { PER, budgetName } from './budgets.js';
+import { budgetName } from './budgets.js';
 
 const KINDS = { email: 'Email', slack: 'Slack', teams: 'Microsoft Teams', webhook: 'Webhook' };
 const nameOf = (channel) => channel.label || channel.to;

@@ -2,23 +2,22 @@
 // Budgets, and the meter that other pages show of them.
 import { get, list, post } from '../api.js';
 import { bindingName, bindingNote, forecastNote, hasStopped, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
-import { SCOPES, dollars, minute, money, percent, plural, whose, zone } from '../format.js';
+import { PER, SCOPES, THIS, dollars, minute, money, percent, plural, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { raiseAmount } from '../raise-amount.js';
-import { scopesInUse } from '../selling.js';
 import { seesAll, withoutRanking } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberField, onlyIf, reasonField, sideBySide, tell, textField } from '../ui/form.js';
 import { countedModelsField, withModels } from '../ui/model-list.js';
-import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
+import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, pricedModelField, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, teamChoices, withSubject } from '../ui/subject.js';
 import { twinQuestion } from './budget-questions.js';
+import { spendersOf, spentSoFar } from './budget-spent.js';
+import { applyTemplate, budgetTemplates, templatesCard, templatesField } from './budget-templates.js';
 import { memberSpendingCard } from './member-spending.js';
 
 export const WINDOWS = { monthly: 'Every month', weekly: 'Every week', daily: 'Every day', hourly: 'Every hour', absolute: 'Never' };
-export const THIS = { monthly: 'this month', weekly: 'this week', daily: 'today', hourly: 'this hour', absolute: 'in total' };
-export const PER = { monthly: 'a month', weekly: 'a week', daily: 'a day', hourly: 'an hour', absolute: 'in total' };
 export const MODES = {
     hard_block: 'Refuse calls', auto_downgrade: 'Use a cheaper model', throttle: 'Slow calls down', alert_only: 'Only send an alert',
 };
@@ -85,6 +84,9 @@ const canCountSpent = (budget, { scope = budget.scope, models }) => !scope?.star
 /** A member's own budget takes over the count of the default that it replaces. */
 const isOneMembers = (budget, { scope = budget.scope }) => scope === 'member' && budget.selector !== '*';
 
+const countSpentField = (budget) =>
+    onlyIf((values) => canCountSpent(budget, values), checkField('count_spent', 'Count what was already spent in this window', !budget.budget));
+
 const rareFields = (budget) => [
     countedModelsField(budget.models),
     choiceField('mode', 'At the limit', MODES, { value: budget.mode }),
@@ -95,7 +97,7 @@ const rareFields = (budget) => [
             value: budget.soft_limit_nanos > 0 && budget.soft_limit, hint: 'At the limit, calls are refused.',
         }),
         onlyIf(({ mode }) => mode === 'auto_downgrade',
-            nameField('downgrade_to', 'Cheaper model', 'model', { required: true, value: budget.downgrade_to })),
+            pricedModelField('downgrade_to', 'Cheaper model', { required: true, value: budget.downgrade_to, hint: 'It answers in place of the requested model.' })),
         onlyIf(({ mode }) => mode === 'throttle',
             numberField('rpm', 'Calls per minute', { required: true, value: budget.rpm || null })))),
     textField('alert_at', 'Alert at (% of the limit)', {
@@ -105,7 +107,7 @@ const rareFields = (budget) => [
     }),
     checkField('forecast_alert', 'Also alert when the forecast exceeds the limit', budget.forecast_alert),
     textField('label', 'Name', { value: budget.label, hint: 'Optional. Shown in alerts and refusals.' }),
-    onlyIf((values) => canCountSpent(budget, values), checkField('count_spent', 'Count what was already spent in this window', !budget.budget)),
+    Boolean(budget.budget) && countSpentField(budget),
     checkField('override', 'Allow a higher limit than the team or organisation has'),
 ];
 
@@ -122,10 +124,12 @@ function unfoldAndThrow(error) {
     throw error;
 }
 
-const budgetFields = (budget, second) => [
+const budgetFields = (budget, second, spent) => [
     sideBySide(
         moneyField('limit', 'Limit', { value: budget.limit, required: budget.limit !== null }),
         choiceField('window', 'Resets', WINDOWS, { value: budget.window })),
+    spent.field,
+    !budget.budget && countSpentField(budget),
     onlyIf((values) => !canCountSpent(budget, values) && !isOneMembers(budget, values), h('p.muted', 'It counts only the calls made while it applies.')),
     onlyIf((values) => !budget.budget && isOneMembers(budget, values),
         h('p.muted', 'If it replaces a per-member default with the same window, the spending so far carries over.')),
@@ -165,21 +169,40 @@ async function teamField() {
     return teams.length > 0 && onlyIf(({ scope }) => scope === 'members', choiceField('team', 'Members of', [['', 'The whole organisation'], ...teams]));
 }
 
-/** whom: { scope, subject, name }. Without it the form offers `scopes`. like: a budget whose values the form begins with. */
-export async function addBudget(whom, like = {}, scopes = []) {
-    const second = secondName('budget'), twin = twinQuestion();
-    ask({
+/** A member's spending carries over only from a default that the new budget replaces. */
+function newBudgetSpent(wantedOf, budgets) {
+    const describe = (values) => {
+        const wanted = withModels(wantedOf(values));
+        return { ...wanted, counts: wanted.scope === 'member' && !wanted.models ? undefined : Boolean(wanted.count_spent) };
+    };
+    return spentSoFar(describe, (calls) => (calls.scope === 'org' || calls.subject ? spendersOf(calls, budgets) : null));
+}
+
+/** whom: { scope, subject, name }. Without it the form asks for them, and offers the templates. like: a budget whose values the form begins with. */
+export async function addBudget(whom, like = {}) {
+    const wantedOf = (values) => (whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values));
+    const [budgets, choices] = await Promise.all([list('budget'),
+        !whom && Promise.all([subjectFields(Object.keys(SCOPES)), teamField(), budgetTemplates().then(templatesField)])]);
+    const second = secondName('budget'), twin = twinQuestion(), spent = newBudgetSpent(wantedOf, budgets);
+    return ask({
         title: 'New budget',
         about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
-        fields: [
-            !whom && await Promise.all([subjectFields(scopes), teamField()]),
-            budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second),
-            twin.field,
-        ],
+        fields: [choices, budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second, spent), twin.field],
         submit: 'Create budget',
-        send: (values, changes) => putUnlessTwin(whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values), changes, second, twin),
+        async send(values, changes) {
+            await spent.check();
+            return putUnlessTwin(wantedOf(values), changes, second, twin);
+        },
         done: (answer) => doneWithNotice(createdText(answer))(answer),
     });
+}
+
+/** The budget's own count is known only for its present window. A raise adds to any new limit, so the limit then decides nothing. */
+function editedBudgetSpent(budget) {
+    const name = budget.fullest_name ?? budget.fullest_email;
+    const spender = isForEach(budget) ? { name, nanos: budget.fullest_spent_nanos ?? 0 } : { nanos: budget.spent_nanos };
+    return spentSoFar((values) => ({ ...values, scope: budget.scope, counts: true }),
+        ({ window }) => (window === budget.window && !budget.raised_nanos ? Promise.resolve([spender]) : null));
 }
 
 export function editBudget(budget) {
@@ -187,7 +210,7 @@ export function editBudget(budget) {
     ask({
         title: 'Edit budget',
         about: `${whose(budget)}. Spending so far still counts.`,
-        fields: budgetFields(budget, second),
+        fields: budgetFields(budget, second, editedBudgetSpent(budget)),
         submit: 'Save',
         send: (_, changes) => put({ ...changes, budget: budget.budget }, second),
         done: (answer) => doneWithNotice(`Budget saved. ${counted(answer) || ''}`.trim())(answer),
@@ -234,13 +257,13 @@ function raiseHint(budget) {
     return `The usual limit is ${dollars(usual)}.`;
 }
 
-/** note: a line to show below a member's amounts. */
+/** note: a line to show below the amounts. */
 export function raiseBudget(budget, note) {
     ask({
         title: `Raise “${budgetName(budget)}” once`,
         about: budget.reset && `On ${minute(budget.reset)} ${zone()} the limit goes back to ${dollars(usualLimit(budget))}.`,
         fields: [
-            Boolean(budget.member) && h('div', amounts(budget), bindingNote(budget), note),
+            !isForEach(budget) && h('div', amounts(budget), bindingNote(budget), note),
             isForEach(budget) && (isForMembers(budget) ? memberField('email', 'Member') : nameField('name', SCOPES[budget.scope], budget.scope, { required: true })),
             moneyField('limit', `New limit ${THIS[budget.window]}`, { required: true, hint: raiseHint(budget) }),
             reasonField(),
@@ -288,9 +311,9 @@ export async function budgetsPage({ org, me, mayChange }) {
     const budgets = withoutRanking(me, await list('budget'));
     const names = await namesAtRisk(budgets.filter((budget) => !isForMembers(budget)));
     const namesOf = ({ budget }) => names.filter((counter) => counter.budget === budget);
-    const add = async () => addBudget(null, {}, await scopesInUse(org, Object.keys(SCOPES), budgets));
+    const addFrom = async (template) => applyTemplate((await addBudget()).querySelector('form'), template);
     return [
-        heading('Budgets', 'A call that would exceed a budget is refused, unless the budget’s row says otherwise.', mayChange && addButton('New budget', add)),
+        heading('Budgets', 'A call that would exceed a budget is refused, unless the budget’s row says otherwise.', mayChange && addButton('New budget', () => addBudget())),
         card({}, table([
             ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget), h('div', modeNote(budget))]), '', budgetName],
             ['Spent and forecast', (budget) => [amounts(budget, !hasStopped(budget) && forecastNote(budget)), warning(budget),
@@ -304,6 +327,7 @@ export async function budgetsPage({ org, me, mayChange }) {
         ], budgets.toSorted((a, b) => isRefusing(b) - isRefusing(a) || isAtRisk(b) - isAtRisk(a) || a.key_revoked - b.key_revoked), {
             ifEmpty: seesAll(me) ? empty('No budgets yet', 'Start with a monthly budget for the whole organisation.') : empty('No budget applies to you'),
         })),
+        mayChange && templatesCard(await budgetTemplates(), addFrom),
         budgets.some(isForMembers) && await memberSpendingCard(org, me, raiseFor),
     ];
 }

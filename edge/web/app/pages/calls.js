@@ -10,6 +10,7 @@ import { linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { tell } from '../ui/form.js';
 import { badge, banner, card, empty, facts, heading, oneLine, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
+import { refusingBudget } from './refusal-budget.js';
 
 const SHOW = { '': 'All calls', settled: 'Charged', refused: 'Refused', failed: 'Failed or refused', released: 'Not charged' };
 const EVENTS = {
@@ -40,8 +41,8 @@ function remark(call) {
 const result = (call) => [verdictOf(call)[0], remark(call)].filter(Boolean).join(': ');
 const timeOf = (call) => `${second(call.time)} ${zone()}`;
 
-const factsOf = (call) => [
-    ...call.tries?.length > 0 ? [['Attempts', triesList(call)]] : refusalFacts(call),
+const factsOf = async (call, me) => [
+    ...call.tries?.length > 0 ? [['Attempts', triesList(call)]] : refusalFacts(call, await refusingBudget(call, me)),
     ['Charged', call.event !== 'refused' && exactDollars(call.spent_nanos)],
     ['Included fee', call.fee_nanos && exactDollars(call.fee_nanos)],
     ...Object.entries(DIMENSIONS).map(([name, title]) => [title, call[name] && nameOf(call, name)]),
@@ -50,7 +51,7 @@ const factsOf = (call) => [
     [call.event === 'refused' ? 'Request id' : 'Hold', call.hold && h('code', call.hold)],
 ];
 
-const details = (call) => tell('Call', timeOf(call), facts(['Result', result(call)], ...factsOf(call)),
+const details = async (call, me) => tell('Call', timeOf(call), facts(['Result', result(call)], ...await factsOf(call, me)),
     call.hold && call.spent_nanos > 0 && h('p.note', 'The Holdfast operator can use the hold ID to create a proof of this charge. ', h('a', { href: '#/proof' }, 'Check a proof')));
 
 function idBox() {
@@ -66,17 +67,17 @@ async function search(pasted) {
     return { calls, notice: notice?.split('\n').map((line) => `${capital(line)}.`).join(' ') };
 }
 
-async function found(pasted) {
+async function found(pasted, me) {
     const { calls, notice } = await search(pasted).catch(onStatus(400, { calls: [], notice: NO_ID }));
     return calls.length === 0 ? card({}, empty('No call found', notice)) : [
         notice && banner('warn', notice),
-        calls.map((call) => card({ title: result(call), about: timeOf(call) }, h('div.list', facts(...factsOf(call))))),
+        await Promise.all(calls.map(async (call) => card({ title: result(call), about: timeOf(call) }, h('div.list', facts(...await factsOf(call, me)))))),
     ];
 }
 
 /** Equal refusals of one day become one row: the newest, with their number in `repeats` and the first one's time in `since`. */
 function foldRefusals(calls) {
-    const likeness = (call) => JSON.stringify([day(call.time), call.key_number, call.customer, call.model, call.provider, call.reason, refusedBy(call)]);
+    const likeness = (call) => JSON.stringify([day(call.time), call.key_number, call.customer, call.model, call.provider, call.reason, call.refusal?.budget, refusedBy(call)]);
     const groups = Map.groupBy(calls, (call) => (call.event === 'refused' ? likeness(call) : call));
     return [...groups.values()].map((rows) =>
         (rows.length === 1 ? rows[0] : { ...rows[0], repeats: sum(rows, (call) => call.refused), since: rows.at(-1).time }));
@@ -89,7 +90,7 @@ const resultCell = (call) => h('div.verdict', badge(...verdictOf(call)),
 const whoOf = (call) => call.email || nameOf(call, 'key');
 
 /** A column of names is left out if no call has one, and so are the figures if all calls were refused. */
-function columnsFor(calls) {
+function columnsFor(calls, me) {
     const names = Object.entries({
         Customer: (call) => call.customer, Model: (call) => call.model, Provider: (call) => call.provider,
     }).filter(([, of]) => calls.some(of));
@@ -104,7 +105,7 @@ function columnsFor(calls) {
         ...names.map(([title, of]) => [title, (call) => oneLine(of(call)), '', (call) => of(call) ?? '']),
         ['Result', resultCell, 'wide'],
         ...calls.every((call) => call.event === 'refused') ? [] : figures,
-        ['Actions', (call) => rowActions(second(call.time), { Details: () => details(call) }), 'buttons'],
+        ['Actions', (call) => rowActions(second(call.time), { Details: () => details(call, me) }), 'buttons'],
     ];
 }
 
@@ -124,16 +125,16 @@ function causesCard(calls, areAll) {
         h('ul.list.causes', causes.slice(0, CAUSES_SHOWN).map(({ title, n }) => h('li', h('strong', `${count(n)}×`), ` ${title}`))));
 }
 
-export async function callsPage({ org, query, can }) {
+export async function callsPage({ org, query, me, can }) {
     const head = (...actions) => heading('Calls', 'Each call and its cost. Prompts and responses are not stored.', idBox(), actions);
     if (query.find?.trim()) {
-        return [head(h('a.button', { href: linkHere({ find: undefined }) }, 'Show all calls')), await found(query.find)];
+        return [head(h('a.button', { href: linkHere({ find: undefined }) }, 'Show all calls')), await found(query.find, me)];
     }
     const period = periodOf(org);
     const filters = { ...filtersOf(query), ...(query.event === 'failed' ? { failed: true } : { event: query.event }) };
     const [{ calls, next }, chips, gaps] = await Promise.all([
         get('calls', { ...period.range, ...filters, partial: true, after: query.after }), filterChips(filtersOf(query)), gapBanner(period, { sums: false })]);
-    const columns = columnsFor(calls);
+    const columns = columnsFor(calls, me);
     return [
         head(picker('Show', 'event', SHOW, query.event), period.picker, can('export') && csvButton('calls', period, { ...filters, with_member: true }),
             h('a.button', { href: linkHere({ frozen: query.frozen ? undefined : 'yes' }) }, query.frozen ? 'Resume updates' : 'Pause updates')),

@@ -3,10 +3,10 @@
 import { asUnknown } from '../activity.js';
 import { getAll } from '../api.js';
 import { isRefusing, stateOf } from '../budget-state.js';
-import { money, whose } from '../format.js';
+import { THIS, money, whose } from '../format.js';
 import { h } from '../ui/dom.js';
 import { badge, bar, muted } from '../ui/parts.js';
-import { THIS, budgetOf, limitOf, meter } from './budgets.js';
+import { budgetOf, limitOf, meter } from './budgets.js';
 
 /** @import { Row } from '../../answers.ts' */
 /**

@@ -2,14 +2,14 @@
 // The budgets that bind a member's personal keys, each with what is left.
 import { get, getAll } from '../api.js';
 import { bindingNote } from '../budget-state.js';
-import { minute, money, whose, zone } from '../format.js';
+import { THIS, minute, money, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { canOf, mayRaise } from '../rights.js';
 import { linkHere, route } from '../route.js';
 import { h } from '../ui/dom.js';
 import { toast } from '../ui/form.js';
 import { empty, muted, named, rowActions, table } from '../ui/parts.js';
-import { MODES, THIS, addBudget, amounts, editBudget, fullest, modelsNote, raiseFor, removeBudget } from './budgets.js';
+import { MODES, addBudget, amounts, editBudget, fullest, modelsNote, raiseFor, removeBudget } from './budgets.js';
 import { ceilingOf, ceilingSentence } from './key-ceiling.js';
 
 /** @import { Me, Member, Row } from '../../answers.ts' */

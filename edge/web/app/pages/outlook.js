@@ -2,11 +2,11 @@
 // What the Overview shows of the present: what is left, the forecast, who is refused, and the budgets at risk.
 import { byUrgency, forecastNote, isAtRisk, isRefusing, noRiskText, onDay, stateOf } from '../budget-state.js';
 import { asideNote, balanceFigure, balanceNote, bindingBudget } from '../credit.js';
-import { SCOPES, capital, day, money, plural, whose } from '../format.js';
+import { SCOPES, THIS, capital, day, money, plural, whose } from '../format.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { bar, card, empty, figure, oneLine, rowActions } from '../ui/parts.js';
-import { THIS, budgetName, fullest, limitOf, meter, raiseBudget, raiseFor } from './budgets.js';
+import { budgetName, fullest, limitOf, meter, raiseBudget, raiseFor } from './budgets.js';
 import { ceilingName, ceilingOf } from './key-ceiling.js';
 import { budgetsOf } from './member-budgets.js';
 

@@ -74,7 +74,7 @@ const failedFigure = ({ errors }) => (errors > 0
     ? figure('Failed', h('span.caution', count(errors)), h('a', { href: link('calls', { event: 'failed' }) }, 'See the causes'))
     : figure('Failed', '0', 'Provider errors'));
 
-const refusedFigure = ({ refused }) => figure('Refused', count(refused),
+const refusedFigure = ({ refused }) => figure('Refused', h('span', { class: refused > 0 && 'caution' }, count(refused)),
     refused > 0 ? h('a', { href: link('calls', { event: 'refused' }) }, 'See why') : 'Stopped before any cost');
 
 const questions = (can) => card({}, h('ul.questions', [
@@ -114,6 +114,7 @@ export async function overviewPage(view) {
     const steps = !period.isPast && await nextStepsCard(view, byCard);
     const aboutMoney = isWhole && !(steps && neverHadMoney(org)) && creditBanner(org, byCard);
     const whoSpends = bySight(me, { all: `${org.title} spends`, team: 'your team spends', own: 'you spend' });
+    const cards = h('div.columns', refused || refusedKeys, risks, spenders);
     return [
         heading('Overview', `What ${whoSpends} on AI models.`, period.picker, !tryCard && tryLink(can),
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
@@ -128,8 +129,7 @@ export async function overviewPage(view) {
             total && figure('Spent', money(total.spent_nanos), [h('div', period.isPast ? period.span : period.title), plural(total.calls, 'call'), comparison]),
             forecast,
             total && [failedFigure(total), refusedFigure(total)]),
-        chart,
-        h('div.columns', refused || refusedKeys, risks, spenders),
+        refused || refusedKeys ? [cards, chart] : [chart, cards],
         batches,
         h('div.columns', rankings, others),
         org.settled > 0 && questions(can),

@@ -11,33 +11,51 @@ import { bar, card, oneLine } from '../ui/parts.js';
  * @typedef {ReturnType<typeof import('../period.js').periodOf>} Period
  * @typedef {'team' | 'member' | 'key' | 'customer' | 'model'} Dimension
  * @typedef {{ by: Dimension, all: Row<'usage'>[], top: Row<'usage'>[] }} Ranking `top` has only rows with a name and a cost
+ * @typedef {{ row: Row<'usage'>, by: Dimension, note?: string }} Entry
  */
 
 const TOP = 5;
+const KEYS_READ = 100; // The top spenders may have several personal keys each, which rank above a shared key.
+
+/** @param {Dimension} by @param {Row<'usage'>[]} all the highest spend first @returns {Ranking} */
+const rankingOf = (by, all) => ({ by, all, top: all.filter((row) => row.spent_nanos > 0 && row[by === 'key' ? 'key_number' : by]).slice(0, TOP) });
 
 /** Asks for one row more than is shown, because calls without a name have a row, too. @param {Period} period @param {Dimension} by */
-async function ranking(period, by) {
-    const all = await usage(period, { by, top: TOP + 1 });
-    return { by, all, top: all.filter((row) => row.spent_nanos > 0 && row[by === 'key' ? 'key_number' : by]).slice(0, TOP) };
-}
+const ranking = async (period, by) => rankingOf(by, await usage(period, { by, top: TOP + 1 }));
+
+/** @param {string} title @param {HTMLElement} action @param {Entry[]} entries the highest spend first */
+const rankingCard = (title, action, entries) => entries.length > 0 && card({ title, action },
+    h('ul.list.ranking', entries.map(({ row, by, note }) => h('li',
+        h('div.spread', h('span.name.one-line', { title: nameOf(row, by) }, nameLink(row, by), note && h('span.note', ` ${note}`)), money(row.spent_nanos)),
+        bar(row.spent_nanos / entries[0].row.spent_nanos)))));
 
 /** @param {Ranking} ranked */
 function topCard({ by, top }) {
     const href = by === 'customer' ? link('customers') : link('usage', { by });
-    return top.length > 0 && card({ title: `Top ${by}s`, action: h('a', { href }, `All ${by}s`) },
-        h('ul.list.ranking', top.map((row) => h('li',
-            h('div.spread', h('span.name.one-line', { title: nameOf(row, by) }, nameLink(row, by)), money(row.spent_nanos)),
-            bar(row.spent_nanos / top[0].spent_nanos)))));
+    return rankingCard(`Top ${by}s`, h('a', { href }, `All ${by}s`), top.map((row) => ({ row, by })));
 }
 
-/** Members are the main spenders if they have spent at least half; otherwise keys are. @param {Period} period @param {Me} me */
+/** People and shared keys in one list, as on the page Teams. @param {Row<'usage'>[]} members @param {Row<'usage'>[]} sharedKeys */
+function spendersCard(members, sharedKeys) {
+    /** @type {Entry[]} */
+    const entries = [
+        ...members.map((row) => /** @type {Entry} */ ({ row, by: 'member' })),
+        ...sharedKeys.map((row) => /** @type {Entry} */ ({ row, by: 'key', note: 'Shared key' })),
+    ];
+    return rankingCard('Top spenders', h('a', { href: link('teams') }, 'All spenders'),
+        entries.sort((a, b) => b.row.spent_nanos - a.row.spent_nanos).slice(0, TOP));
+}
+
+/** The chart is by member if members have spent at least half; otherwise by key. @param {Period} period @param {Me} me */
 export async function spendReports(period, me) {
     // The requests go in two groups, because the edge refuses a person who has too many under way.
-    const [teams, members, keys] = await Promise.all([ranking(period, 'team'), ranking(period, 'member'), ranking(period, 'key')]);
+    const [teams, members, keyRows] = await Promise.all([ranking(period, 'team'), ranking(period, 'member'), usage(period, { by: 'key,member', top: KEYS_READ })]);
     const [customers, models, problem] = await Promise.all([ranking(period, 'customer'), ranking(period, 'model'), gapBanner(period)]);
     if (me.sees === 'own') {
         members.top = []; // One person is no ranking.
     }
+    const keys = rankingOf('key', keyRows);
+    const sharedKeys = rankingOf('key', keyRows.filter((row) => !row.member)).top;
     const total = totalOf(models.all);
     const ofMembers = totalOf(members.all.filter((row) => row.member || row.other)).spent_nanos;
     const main = members.top.length > 0 && 2 * ofMembers >= total.spent_nanos ? members : keys;
@@ -45,9 +63,9 @@ export async function spendReports(period, me) {
     return {
         total,
         problem,
-        spenders: topCard(main),
+        spenders: members.top.length > 0 && sharedKeys.length > 0 ? spendersCard(members.top, sharedKeys) : topCard(main),
         chart: card({ title: `Spend by ${by}`, action: h('span.note', `By ${period.step}, ${zone()}`) }, await usageChart(period, by, MEASURES.spent)),
-        rankings: [members, customers, models].filter((one) => one !== main).map(topCard),
+        rankings: [customers, models].map(topCard),
     };
 }
 

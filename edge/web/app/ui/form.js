@@ -8,6 +8,7 @@ import { button, options } from './parts.js';
 const TOAST_MS = 5000;
 const READING_MS = 80; // for each letter of a long message
 const conditions = new WeakMap(); // fieldset -> values => whether it is shown
+const followers = new WeakMap(); // element => what it does with the form's values
 let lastId = 0;
 
 function field(label, control, hint) {
@@ -61,6 +62,21 @@ export function onlyIf(condition, ...fields) {
     return group;
 }
 
+/** An element of a form. onValues(values of the form) is called at first, and after each edit. @type {(onValues: (values: any) => void) => Element} */
+export function follower(onValues) {
+    const element = h('div.fields.follower');
+    followers.set(element, onValues);
+    return element;
+}
+
+/** Sets fields by name, as if the person had typed the values. @param {HTMLFormElement} element @param {object} values */
+export function fillIn(element, values) {
+    for (const [name, value] of Object.entries(values)) {
+        element.elements.namedItem(name).value = value;
+    }
+    element.dispatchEvent(new Event('change'));
+}
+
 /** The values by name. An empty field is undefined. */
 function valuesOf(element) {
     const read = ({ type, checked, value, elements, autocomplete }) => {
@@ -83,7 +99,7 @@ const changesOf = (values, before) => Object.fromEntries(Object.entries(values)
     .filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(before[name])).map(([name, value = '']) => [name, value]));
 
 /** An error of the admin API may begin with the name of a field. People know the field by its label. */
-const withLabel = (element, message) => message.replace(/^\w+(?=: expected)/,
+const withLabel = (element, message) => message.replace(/^\w+(?=: expected)|^\w+_\w+(?= is )/,
     (name) => element.elements.namedItem(name.toLowerCase())?.labels?.[0]?.textContent ?? name);
 
 /**
@@ -93,13 +109,14 @@ const withLabel = (element, message) => message.replace(/^\w+(?=: expected)/,
  */
 export function form({ fields, submit, style = 'primary', send, cancel }) {
     const problem = h('p.problem', { role: 'alert' });
-    const element = h('form', { onchange: showWhatApplies, onsubmit }, fields, problem,
+    const element = h('form', { onchange: showWhatApplies, oninput: showWhatApplies, onsubmit }, fields, problem,
         h('div.actions', cancel && button('Cancel', cancel), h(`button.button.${style}`, submit)));
 
     function showWhatApplies() {
         for (const group of element.querySelectorAll('fieldset:not([name])')) {
             group.hidden = group.disabled = !conditions.get(group)(valuesOf(element));
         }
+        element.querySelectorAll('.follower').forEach((one) => followers.get(one)(valuesOf(element)));
     }
 
     async function onsubmit(event) {
@@ -149,6 +166,7 @@ export function ask({ title, about, send, done, needs = '', ...rest }) {
         },
     }));
     element.dataset.needs = needs;
+    return element;
 }
 
 /**

@@ -2,6 +2,7 @@
 // Names that people type: the ones that calls have had, what the admin API says of a name, and
 // names that are taken.
 import { get, getAll, list } from '../api.js';
+import { catalogue, usual } from '../catalogue.js';
 import { SCOPES, capital } from '../format.js';
 import { choose } from '../route.js';
 import { withoutUnused } from '../selling.js';
@@ -70,6 +71,18 @@ export const nameFields = (name, label, scopes, more) => scopes.map((scope) => {
         return values.scope === scope;
     }, field);
 });
+
+/** A field for a model that may not have been called yet. It offers the priced ones. @param {string} name @param {string} label @param {object} [more] */
+export function pricedModelField(name, label, more) {
+    const offers = datalist(`names-${++lastId}`, []);
+    const field = textField(name, label, { ...more, list: offers.id });
+    field.append(offers);
+    field.addEventListener('focusin', async () => {
+        const { prices } = await catalogue().catch(() => ({ prices: [] }));
+        offers.append(...prices.filter((row) => usual(row, 'output')).map(({ model }) => h('option', { value: model })));
+    }, { once: true });
+    return field;
+}
 
 /** A field for a member's address. It offers those that contain what is typed. @param {string} name @param {string} label */
 export function memberField(name, label) {

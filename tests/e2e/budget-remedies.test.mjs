@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+// The dashboard leads from a problem to its remedy: templates, the spending so far, refusals, and tiers for customers.
+import assert from 'node:assert/strict';
+import { join as joinPath } from 'node:path';
+import test, { after, afterEach } from 'node:test';
+import { Cluster } from './lib/cluster.mjs';
+import { DESKTOP, PHONE, WITH_DASHBOARD, assertAccessible, launchBrowser, pressButton, upToDate } from './lib/dashboard.mjs';
+import { join } from './lib/people.mjs';
+import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const [cluster, browser] = await Promise.all([Cluster.start({ after }, WITH_DASHBOARD), launchBrowser()]);
+after(() => browser.close());
+await importPrices(cluster, {
+    flat: priced({ input_cost_per_request: '0.061234' }), mini: priced({ input_cost_per_request: '0.01', output_cost_per_token: '0.000000001' }),
+});
+const acme = await Tenant.create(cluster, 'acme', { args: ['--credit-line', 'unlimited'] });
+await Promise.all(['product', 'search'].map((name) => acme.ctl('team', 'create', '--name', name)));
+const [admin, lead, ann] = await Promise.all([
+    join(cluster, 'acme', 'admin@example.com', 'admin'),
+    ...['lead', 'ann'].map((name) => join(cluster, 'acme', `${name}@example.com`, 'member', ['--team', 'product']))]);
+await acme.ctl('member', 'set', '--member', lead.email, '--lead', 'yes');
+const [shared, personal] = await Promise.all([acme.key('chat', '--team', 'product'), acme.key('laptop', '--member', ann.email)]);
+
+async function call(key, customer) {
+    const answer = await post(cluster.edgeUrl(1), key.api_key, chat('flat', { metadata: { customer_id: customer, mock_latency_ms: 0 } }));
+    await acme.quiet();
+    return answer;
+}
+
+for (const [key, customer] of [[shared, 'globex'], [shared, 'globex'], [shared, 'initech'], [personal], [personal]]) {
+    assert.equal((await call(key, customer)).status, 200);
+}
+await until('all calls in the reports', async () => (await acme.ctl('usage')).usage[0]?.calls === 5);
+
+const page = await browser.newPage({ viewport: DESKTOP });
+const complaints = [];
+page.on('pageerror', (error) => complaints.push(error.stack));
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
+
+const dialog = page.locator('dialog[open]');
+const field = (label) => dialog.getByLabel(label).filter({ visible: true });
+const card = (title) => page.locator('.card', { has: page.getByRole('heading', { name: title, exact: true }) });
+const budgets = async () => (await acme.ctl('budget', 'list')).budgets.filter(({ deleted }) => !deleted);
+const deleteBudgets = async () => Promise.all((await budgets()).map(({ budget }) => acme.ctl('budget', 'delete', '--budget', String(budget))));
+
+async function be(person, address) {
+    const [name, value] = person.headers.cookie.split('=');
+    await page.goto('about:blank');
+    await page.context().addCookies([{ name, value, url: cluster.made.web }]);
+    await page.goto(`${cluster.made.web}/#/${address}`);
+    await page.locator('main h1').waitFor();
+}
+
+async function fill(values) {
+    for (const [label, value] of Object.entries(values)) {
+        const isChoice = await field(label).evaluate((control) => control.tagName === 'SELECT');
+        await (isChoice ? field(label).selectOption(value) : field(label).fill(value));
+    }
+}
+
+async function submit(name) {
+    await pressButton(dialog, name);
+    await dialog.waitFor({ state: 'detached' });
+    await upToDate(page);
+}
+
+async function look(name) {
+    for (const viewport of process.env.HOLDFAST_PICTURES ? [PHONE, DESKTOP] : []) {
+        await page.setViewportSize(viewport);
+        await assertAccessible(page);
+        await page.screenshot({ path: joinPath(process.env.HOLDFAST_PICTURES, `remedies-${name}-${viewport.width}.png`) });
+    }
+}
+
+test('each template makes the budget that `budget put --template` makes, also from the empty page', async () => {
+    const settings = ({ scope, window, limit, soft_limit, mode, downgrade_to, alert_at }) => ({ scope, window, limit, soft_limit, mode, downgrade_to, alert_at });
+    await be(admin, 'budgets');
+    await page.getByText('No budgets yet').waitFor();
+    await look('empty');
+    await pressButton(page, 'Growth');
+    await until('the priced models', () => dialog.locator('option[value=mini]').count());
+    await page.keyboard.type('mini');
+    await assertAccessible(page);
+    await look('growth');
+    await submit('Create budget');
+    await pressButton(page, 'New budget');
+    await pressButton(dialog, 'Growth');
+    await pressButton(dialog, 'Enterprise');
+    await submit('Create budget');
+    await pressButton(page, 'Conservative');
+    await pressButton(dialog, 'Create budget');
+    await fill({ 'What should happen': 'add' });
+    await submit('Create budget');
+    const byForm = (await budgets()).map(settings);
+
+    await deleteBudgets();
+    for (const args of [['growth', '--downgrade-to', 'mini'], ['enterprise'], ['conservative']]) {
+        await acme.ctl('budget', 'put', '--template', ...args);
+    }
+    assert.deepEqual(byForm, (await budgets()).map(settings));
+    await deleteBudgets();
+});
+
+test('a new budget shows the spending so far in each scope and window', async () => {
+    await be(admin, 'budgets');
+    await pressButton(page, 'New budget');
+    for (const [values, text] of [
+        [{}, 'this month: $0.31'],
+        [{ 'Applies to': 'Key', 'Which key': 'chat', Resets: 'Every week' }, 'this week: $0.18'],
+        [{ 'Applies to': 'Team', 'Which team': 'search' }, 'this week: $0.00'],
+        [{ 'Applies to': 'One member', 'Which member': ann.email, Resets: 'Every day' }, 'today: $0.12'],
+        [{ 'Applies to': 'Each member' }, `today: $0.12 by ${ann.email}`],
+        [{ 'Applies to': 'Customer', Resets: 'Never' }, 'in total: $0.12 by globex'],
+        [{ 'Which one': 'initech' }, 'in total: $0.06'],
+        [{ 'Applies to': 'Model', 'Which one': 'flat' }, 'in total: $0.31'],
+        [{ 'Which one': 'mini' }, 'in total: $0.00'],
+    ]) {
+        await fill(values);
+        await dialog.getByText(`Already spent ${text}`).waitFor();
+    }
+});
+
+test('a limit below the spending is not saved before its warning has shown', async () => {
+    const warning = dialog.getByText('This limit is already spent');
+    const { promise: sent, resolve: markSent } = Promise.withResolvers();
+    await be(admin, 'teams');
+    await page.route(/usage\?month=this/, (route) => sent.then(() => route.continue()), { times: 1 });
+    await pressButton(page, 'Set budget product');
+    await fill({ 'Limit ($)': '0.20' });
+    await pressButton(dialog, 'Create budget');
+    markSent();
+    await dialog.getByText('Nothing is saved yet').waitFor();
+    assert.match(await warning.innerText(), /calls are refused at once/);
+    assert.deepEqual(await budgets(), []);
+    await look('below');
+    await field('Count what was already spent').uncheck();
+    assert.match(await warning.innerText(), /starts from zero/);
+    await field('Count what was already spent').check();
+    await fill({ 'Limit ($)': '1' });
+    await warning.waitFor({ state: 'detached' });
+    await submit('Create budget');
+
+    await pressButton(page, 'Set budget product');
+    await dialog.getByText('Already spent this month: $0.31').waitFor();
+    await fill({ 'Limit ($)': '0.30' });
+    await warning.waitFor();
+    await submit('Cancel');
+});
+
+test('the Overview ranks shared keys with people, and shows refusals above the chart', async () => {
+    const titles = async () => (await page.locator('main h2').allTextContents()).join().match(/Spend by|Who is refused|Top spenders/g);
+    await be(admin, 'overview');
+    assert.deepEqual(await card('Top spenders').locator('.spread').allTextContents(), ['chat Shared key$0.18', `${ann.email}$0.12`]);
+    assert.deepEqual(await titles(), ['Spend by', 'Top spenders']);
+    await acme.budget('member', '*', '0.10', '--window', 'monthly');
+    assert.deepEqual([(await call(personal)).status, (await call(personal)).status], [200, 402]);
+    await card('Who is refused').waitFor();
+    assert.deepEqual(await titles(), ['Who is refused', 'Top spenders', 'Spend by']);
+    await look('overview');
+});
+
+test('a refusal names its budget, and offers Raise to an admin, and to a lead only for a member', async () => {
+    const raise = page.getByRole('button', { name: 'Raise', exact: true });
+    const refusal = async (key, customer) => {
+        const { status, headers: { 'x-request-id': id } } = await call(key, customer);
+        assert.equal(status, 402);
+        await until('the refusal in the reports', async () => (await admin.ok(`calls?call=${id}`)).calls.length > 0);
+        return `calls?find=${id}`;
+    };
+    const perCustomer = await acme.budget('customer', '*', '0.15', '--count-spent');
+    const [ofMember, ofCustomer] = [await refusal(personal), await refusal(shared, 'globex')];
+    await acme.ctl('settings', 'set', '--members-see', 'own');
+    const [SHOWN, HIDDEN] = [/^Budget\s+Each member[^]*Spent\s+\$0\.06\s/, /^Why\s+The ledger refused it: a budget is spent/];
+    for (const [person, address, facts, raises] of [[ann, ofMember, SHOWN, 0], [lead, ofCustomer, HIDDEN, 0], [lead, ofMember, SHOWN, 1]]) {
+        await be(person, address);
+        assert.match(await page.locator('.facts').innerText(), facts);
+        assert.equal(await raise.count(), raises);
+    }
+    await raise.click();
+    await fill({ 'New limit': '0.50' });
+    await submit('Raise');
+    assert.equal((await call(personal)).status, 200);
+
+    await be(admin, 'calls?event=refused');
+    await page.getByRole('row', { name: 'Customer globex' }).getByRole('button', { name: /^Details/ }).click();
+    assert.match(await dialog.innerText(), /Budget\s+Each customer\s+Raise\s+For\s+Customer globex[^]*Spent\s+\$0\.12\s[^]*up to \$0\.06\s/);
+    await assertAccessible(page);
+    await look('refusal');
+    await raise.click();
+    await fill({ 'New limit': '1' });
+    await look('raise');
+    await submit('Raise');
+    assert.equal((await call(shared, 'globex')).status, 200);
+
+    await acme.ctl('budget', 'delete', '--budget', String(perCustomer));
+    await be(admin, ofCustomer);
+    assert.match(await page.locator('.facts').innerText(), /Each customer\s*\(deleted\)/);
+    assert.equal(await raise.count(), 0);
+    await deleteBudgets();
+});
