@@ -199,3 +199,49 @@ test('a refusal names its budget, and offers Raise to an admin, and to a lead on
     assert.equal(await raise.count(), 0);
     await deleteBudgets();
 });
+
+test('F115_a_paid_customer_gets_more_than_the_free_tier_once_that_is_a_default', async () => {
+    const row = (name) => page.locator('main tr', { has: page.locator('th').getByText(name, { exact: true }) });
+    const search = await acme.key('search', '--team', 'search');
+    async function statuses(key, customer) {
+        return [(await call(key, customer)).status, (await call(key, customer)).status, (await call(key, customer)).status];
+    }
+    async function create(values) {
+        await pressButton(page, 'New budget');
+        await fill({ 'Applies to': 'Customer', Resets: 'Every day', ...values });
+    }
+    await be(admin, 'budgets');
+    await create({ 'Limit ($)': '0.10' });
+    await dialog.getByText('This limit is already spent').waitFor();
+    await submit('Create budget');
+    await create({ 'Which one': 'vip', 'Limit ($)': '5' });
+    assert.equal(await field(/^(Default|For the keys of)/).count(), 0);
+    await pressButton(dialog, 'Create budget');
+    await dialog.getByText('“Each customer” still limits each customer to $0.10').waitFor();
+    await look('capped');
+    await submit('Make it a default');
+    assert.deepEqual([await statuses(shared, 'vip'), await statuses(shared, 'free')], [[200, 200, 200], [200, 402, 402]]);
+
+    await create({ 'For the keys of': 'search', 'Limit ($)': '0.15' });
+    await field('Default').check();
+    await assertAccessible(page);
+    await look('team-default');
+    await submit('Create budget');
+    assert.deepEqual(await statuses(search, 'seeker'), [200, 200, 402]);
+    assert.deepEqual(await page.locator('main tbody th').allInnerTexts().then((names) => names.sort()),
+        ['Customer vip', 'Each customer\nDefault', 'Each customer of search\nTeam’s default']);
+    await look('tiers');
+
+    await be(admin, 'customers');
+    await row('vip').getByText('$0.18 of $5.00 today').waitFor();
+    await row('seeker').getByText('$0.12 of $0.15 today').waitFor();
+    await look('customers');
+
+    await be(admin, 'budgets');
+    await pressButton(page, 'Edit Each customer');
+    await field('Default').uncheck();
+    await pressButton(dialog, 'Save');
+    await dialog.getByText('also binds where a narrower one allows more').waitFor();
+    await submit('Cancel');
+    assert.deepEqual(await statuses(shared, 'vip'), [200, 402, 402]);
+});

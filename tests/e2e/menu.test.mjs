@@ -62,7 +62,7 @@ test('F46_the_form_of_a_limit_offers_no_customer_and_all_time_is_searched_for_on
     await owner.clock.setFixedTime(hour);
     await owner.reload();
     owner.on('request', note);
-    for (const [minute, title, form] of [[1, 'Budgets', 'New budget'], [2, 'Rate limits', 'New limit']]) {
+    for (const [minute, title, form] of [[1, 'Rate limits', 'New limit'], [2, 'Rate limits', 'New limit'], [2, 'Budgets', 'New budget']]) {
         await owner.clock.setFixedTime(hour + minute * 60e3);
         await visit(owner, title);
         await pressButton(owner, form);

@@ -139,7 +139,7 @@ test('F52_the_dashboard_says_why_and_finds_a_pasted_error', async (t) => {
             }
         }
     }
-    const FIGURES = /Budget\s+Q4 <b>cap\s+Raise\s+For\s+Team research\s+Window\s+Monthly, until .*\s+Limit\s+\$0.25\s+Spent\s+\$0.20\s+On hold\s+\$0.00\s+Left\s+\$0.05\s+The call needed\s+up to \$0.10/;
+    const FIGURES = /Budget\s+Q4 <b>cap\s+For\s+Team research\s+Window\s+Monthly, until .*\s+Limit\s+\$0.25\s+Spent\s+\$0.20\s+On hold\s+\$0.00\s+Left\s+\$0.05\s+The call needed\s+up to \$0.10/;
     await page.goto(link);
     await page.locator('nav a').first().waitFor();
     await visit(page, 'Calls');

@@ -57,10 +57,10 @@ export function whose({ scope, name, email, team_name: team = '' }) {
     if (scope === 'org') {
         return SCOPES.org;
     }
-    if (name === '*' && team) {
-        return `Each member of ${team}`;
+    if (name === '*') {
+        return `Each ${SCOPES[scope].toLowerCase()}${team ? ` of ${team}` : ''}`;
     }
-    return name === '*' ? `Each ${SCOPES[scope].toLowerCase()}` : `${SCOPES[scope]} ${email || name}`;
+    return `${SCOPES[scope]} ${email || name}`;
 }
 
 /** A name for a command line, if no shell can misread it; else the number or id. */

@@ -11,7 +11,8 @@ import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberFi
 import { countedModelsField, withModels } from '../ui/model-list.js';
 import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, pricedModelField, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
-import { subjectFields, teamChoices, withSubject } from '../ui/subject.js';
+import { subjectFields, withSubject } from '../ui/subject.js';
+import { defaultFields, defaultNote, teamFields, tellSaved } from './budget-defaults.js';
 import { twinQuestion } from './budget-questions.js';
 import { spendersOf, spentSoFar } from './budget-spent.js';
 import { applyTemplate, budgetTemplates, templatesCard, templatesField } from './budget-templates.js';
@@ -164,11 +165,6 @@ function createdText(answer) {
     return answer.scope === 'member' ? 'Budget created.' : `Budget created. ${counted(answer) || 'It counts from now on.'}`;
 }
 
-async function teamField() {
-    const teams = teamChoices(await list('team'));
-    return teams.length > 0 && onlyIf(({ scope }) => scope === 'members', choiceField('team', 'Members of', [['', 'The whole organisation'], ...teams]));
-}
-
 /** A member's spending carries over only from a default that the new budget replaces. */
 function newBudgetSpent(wantedOf, budgets) {
     const describe = (values) => {
@@ -181,19 +177,23 @@ function newBudgetSpent(wantedOf, budgets) {
 /** whom: { scope, subject, name }. Without it the form asks for them, and offers the templates. like: a budget whose values the form begins with. */
 export async function addBudget(whom, like = {}) {
     const wantedOf = (values) => (whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values));
-    const [budgets, choices] = await Promise.all([list('budget'),
-        !whom && Promise.all([subjectFields(Object.keys(SCOPES)), teamField(), budgetTemplates().then(templatesField)])]);
+    const [budgets, subject, team, templates] = await Promise.all([
+        list('budget'), !whom && subjectFields(Object.keys(SCOPES)), teamFields(wantedOf), !whom && budgetTemplates().then(templatesField)]);
     const second = secondName('budget'), twin = twinQuestion(), spent = newBudgetSpent(wantedOf, budgets);
     return ask({
         title: 'New budget',
         about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
-        fields: [choices, budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second, spent), twin.field],
+        fields: [
+            subject, team, defaultFields(wantedOf), templates,
+            budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second, spent),
+            twin.field,
+        ],
         submit: 'Create budget',
         async send(values, changes) {
             await spent.check();
             return putUnlessTwin(wantedOf(values), changes, second, twin);
         },
-        done: (answer) => doneWithNotice(createdText(answer))(answer),
+        done: (answer) => tellSaved(createdText(answer), answer, budgetName),
     });
 }
 
@@ -210,10 +210,10 @@ export function editBudget(budget) {
     ask({
         title: 'Edit budget',
         about: `${whose(budget)}. Spending so far still counts.`,
-        fields: budgetFields(budget, second, editedBudgetSpent(budget)),
+        fields: [defaultFields(() => ({ scope: budget.scope, subject: budget.selector }), budget.default), budgetFields(budget, second, editedBudgetSpent(budget))],
         submit: 'Save',
         send: (_, changes) => put({ ...changes, budget: budget.budget }, second),
-        done: (answer) => doneWithNotice(`Budget saved. ${counted(answer) || ''}`.trim())(answer),
+        done: (answer) => tellSaved(`Budget saved. ${counted(answer) || ''}`.trim(), answer, budgetName),
     });
 }
 
@@ -315,7 +315,7 @@ export async function budgetsPage({ org, me, mayChange }) {
     return [
         heading('Budgets', 'A call that would exceed a budget is refused, unless the budget’s row says otherwise.', mayChange && addButton('New budget', () => addBudget())),
         card({}, table([
-            ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget), h('div', modeNote(budget))]), '', budgetName],
+            ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), defaultNote(budget), modelsNote(budget), h('div', modeNote(budget))]), '', budgetName],
             ['Spent and forecast', (budget) => [amounts(budget, !hasStopped(budget) && forecastNote(budget)), warning(budget),
                 !isForMembers(budget) && namesOf(budget).slice(0, NAMES_SHOWN).map(nameAtRisk)], 'meter', (budget) => budget.spent_nanos],
             ['Status', status],

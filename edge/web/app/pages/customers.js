@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The organisation's own customers: what each costs, and who is blocked.
 import { get, list } from '../api.js';
+import { isRefusing } from '../budget-state.js';
 import { periodOf } from '../period.js';
 import { COLUMNS, csvButton, gapBanner, nameLink, totalOf, usage } from '../report.js';
 import { link } from '../route.js';
@@ -13,6 +14,7 @@ import { addBudget, budgetOf, editBudget, fullest, meter } from './budgets.js';
 
 const TOP = 200;
 const COUNTERS_MAX = 12;
+const BUDGETS_MAX = 4;
 
 const block = (name) => askWhy('customer/block', { name }, {
     title: `Block “${name}”?`,
@@ -30,10 +32,15 @@ const unblock = (name) => askWhy('customer/unblock', { name }, {
 
 const isNamed = (row) => !row.other && row.customer !== '';
 
-/** name -> its counter under a budget for each customer. Each takes a request, so only the first rows get one. */
-async function countersOf({ budget }, rows) {
-    const counter = async ({ customer: name }) => [name, { ...await get('budget/show', { budget: `#${budget}`, name }), name }];
-    return new Map(await Promise.all(rows.filter(isNamed).slice(0, COUNTERS_MAX).map(counter)));
+/** The counters that bind customers under the budgets for each customer. Each takes a request, so only the first rows get them. */
+async function countersOf(budgets, rows) {
+    const counters = [];
+    for (const { budget } of budgets.slice(0, BUDGETS_MAX)) {
+        const counter = async ({ customer: name }) => ({ ...await get('budget/show', { budget: `#${budget}`, name }), name });
+        counters.push(...await Promise.all(rows.filter(isNamed).slice(0, COUNTERS_MAX).map(counter)));
+    }
+    // A team's budget says nothing about a customer that has not called with that team's keys.
+    return counters.filter((counter) => !counter.replaced_by && (!counter.team || counter.spent_nanos > 0 || isRefusing(counter)));
 }
 
 export async function customersPage({ org, query, can, mayChange }) {
@@ -49,9 +56,10 @@ export async function customersPage({ org, query, can, mayChange }) {
     const blockOf = (row) => blocked.find(({ name }) => name === row.customer);
     const isBlocked = (row) => Boolean(blockOf(row));
     const own = (row) => budgetOf(budgets, 'customer', row.customer);
-    const forEach = budgets.find(({ scope, name }) => scope === 'customer' && name === '*');
-    const counters = forEach && !period.isPast ? await countersOf(forEach, rows) : new Map();
-    const tightest = (row) => fullest([own(row), counters.get(row.customer)].filter(Boolean))[0] ?? forEach;
+    const ofEach = budgets.filter(({ scope, name }) => scope === 'customer' && name === '*');
+    const forEach = ofEach.find(({ team }) => !team);
+    const counters = period.isPast ? [] : await countersOf(ofEach, rows);
+    const tightest = (row) => fullest([own(row), ...counters.filter(({ name }) => name === row.customer)].filter(Boolean))[0] ?? forEach;
     const search = searchBox('Find a customer');
     search.setAttribute('list', 'customers');
     return [

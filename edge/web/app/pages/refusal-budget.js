@@ -23,7 +23,7 @@ async function counterOf(budget, { refusal: { name }, member, email }) {
         return budget;
     }
     const counter = await show({ name });
-    return counter && { ...counter, name };
+    return counter && !counter.replaced_by ? { ...counter, name } : null;
 }
 
 /** @param {Budget} counter */
