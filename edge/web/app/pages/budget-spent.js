@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a budget's form shows below the limit: the spending so far in the window, and a warning if the limit is lower.
-import { asUnknown } from '../activity.js';
 import { get, getAll } from '../api.js';
 import { THIS, money, percent, plural, sum } from '../format.js';
 import { addressOf } from '../people.js';
@@ -95,15 +94,15 @@ function warningText({ scope, mode, counts }, over) {
     return `${fact} ${counts ? 'If you save it' : 'If the spending carries over'}, ${effect} at once.`;
 }
 
-/** @param {Wanted} wanted @param {Spender[]} spenders */
+/** @param {Wanted} wanted @param {Spender[]} [spenders] undefined while they are looked up */
 function spentMeter(wanted, spenders) {
-    const { name, nanos } = spenders[0] ?? { nanos: 0 };
+    const { name, nanos } = spenders?.[0] ?? { nanos: 0 };
     const limit = typedNanos(wanted.limit);
-    const over = spenders.filter((spender) => spender.nanos > 0 && spender.nanos >= limit);
+    const over = (spenders ?? []).filter((spender) => spender.nanos > 0 && spender.nanos >= limit);
     const hasShare = limit > 0 && nanos > 0;
     return [
         h('div', bar(hasShare ? nanos / limit : 0, over.length > 0 ? 'bad' : 'good'), h('div.spread.note',
-            h('span', 'Already spent ', THIS[wanted.window], ': ', h('strong', money(nanos)), name && ` by ${name}, who spent most`),
+            h('span', 'Already spent ', THIS[wanted.window], ': ', spenders ? h('strong', money(nanos)) : '…', name && ` by ${name}, who spent most`),
             h('span', hasShare && percent(nanos / limit)))),
         over.length > 0 && h('p.consequence.warn', { role: 'alert' }, warningText(wanted, over)),
     ];
@@ -122,15 +121,15 @@ export function spentSoFar(wantedOf, lookUp) {
     let wanted;
     /** @type {Promise<void> | undefined} */
     let loading;
-    /** @type {Spender[] | null} */
-    let spenders = null;
+    /** @type {Spender[] | null | undefined} null: not known; undefined: not known yet */
+    let spenders;
 
-    const draw = () => field.replaceChildren(...h('div', spenders && spentMeter(wanted, spenders)).childNodes);
+    const draw = () => field.replaceChildren(...h('div', spenders !== null && spentMeter(wanted, spenders)).childNodes);
     const warning = () => field.querySelector('.warn')?.textContent;
 
     async function load() {
         const mine = asked;
-        const answer = await lookUp(wanted)?.catch(asUnknown).catch(() => null);
+        const answer = await lookUp(wanted)?.catch(() => null);
         if (mine === asked) {
             spenders = answer ?? null;
             draw();
@@ -145,17 +144,16 @@ export function spentSoFar(wantedOf, lookUp) {
             clearTimeout(timer);
             timer = window.setTimeout(() => { loading ??= load(); }, asked ? TYPING_MS : 0);
             asked = question;
-            loading = undefined;
-        } else {
-            draw();
+            loading = spenders = undefined;
         }
+        draw();
     }
 
     /** Stops the form once if it was sent before the warning could show. */
     async function check() {
         const seen = warning();
         await (loading ??= load());
-        if (wanted.counts && warning() && warning() !== seen) {
+        if (wanted.counts && warning() && !seen) {
             throw new Error('Nothing is saved yet. Read the warning below the limit, and save again if you want that limit.');
         }
     }
