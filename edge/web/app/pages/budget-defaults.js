@@ -18,7 +18,8 @@ import { teamChoices } from '../ui/subject.js';
 const NAMED = ['customer', 'user', 'agent', 'env', 'session'];
 /** The admin API's advice, which has the number of the budget to mark. */
 const MAKE_DEFAULT = /'budget put --budget (\d+) --default yes'/g;
-const STILL_LIMITS = / still limits each /;
+/** Its sentences about a budget that binds beside a narrower one. */
+const LOWER_LIMIT = / still limits each | also binds where /;
 
 /** @param {string | null} scope */
 const noun = (scope) => SCOPES[/** @type {keyof SCOPES} */ (scope)].toLowerCase();
@@ -59,7 +60,9 @@ export async function tellSaved(message, answer, nameOf) {
         const budget = budgets.find((one) => one.budget === Number(number));
         return budget ? `“${nameOf(budget)}”` : text;
     };
-    const about = sentences(answer).join(' ').replace(/\bbudget (\d+)\b/gi, withName);
+    const all = sentences(answer).map((text) => text.replace(/\bbudget (\d+)\b/gi, withName));
+    const about = all.filter((text) => LOWER_LIMIT.test(text)).join(' ');
+    toast([message, ...all.filter((text) => !LOWER_LIMIT.test(text))].join(' '));
     const numbers = [...notice.matchAll(MAKE_DEFAULT)].map(([, number]) => number);
     if (numbers.length > 0) {
         ask({
@@ -70,9 +73,7 @@ export async function tellSaved(message, answer, nameOf) {
             send: () => Promise.all(numbers.map((number) => post('budget/put', { budget: Number(number), default: true }))),
             done: 'Budget saved. It is now a default.',
         });
-    } else if (STILL_LIMITS.test(notice)) {
+    } else if (about) {
         tell('Saved, but a lower limit applies', about);
-    } else {
-        toast(`${message} ${about}`.trim());
     }
 }

@@ -103,7 +103,7 @@ export function memberField(name, label) {
 
 /** The sentences of a notice, without its advice for the command line. @param {Advised} [of] */
 export const sentences = (of) => (of?.notice?.split('\n') ?? []).filter((line) => !line.includes('have this name now'))
-    .map((line) => `${capital(line.replace(/; to [a-z ]+: 'budget put .*$/, ''))}.`);
+    .map((line) => `${capital(line.replace(/; to [a-z ]+: 'budget put .*$|: 'budget put [^']*' does$/, ''))}.`);
 
 /** Whether a name differs from a used one only in case or accents. @param {Advised} [of] */
 export const isNearMiss = (of) => Boolean(of?.names?.some(({ similar }) => similar.length > 0));
