@@ -119,7 +119,7 @@ test('F70_why_was_this_call_refused', async () => {
     const id = calls.findLast(({ status }) => status === 402).headers['x-request-id'];
     const { calls: [{ refusal }] } = await command('Why was this call refused?', 0, (line) => line.replace('REQUEST-ID', id));
     assert.deepEqual([refusal.label, refusal.name, refusal.limit], ['Free trial', 'trial', '0.01']);
-    const facts = new RegExp(`Free trial[^]*Limit\\s+\\$0\\.01[^]*up to \\$${refusal.needed}[^]*${id}`);
+    const facts = new RegExp(`Free trial[^]*Limit\\s+\\$0\\.01[^]*up to \\$${Number(refusal.needed).toFixed(2)}\\s[^]*${id}`);
 
     await walk(link('See why'), page.getByRole('button', { name: /^Details/ }).first());
     assert.match(await page.locator('dialog[open]').innerText(), facts);
