@@ -137,3 +137,23 @@ test('F65_an_upgrade_warns_of_lost_alerts_and_an_old_tool_leaves_a_teams_default
     assert.equal((await update()).status, 0);
     assert.equal((await limits()).at(-1), '60.00');
 });
+
+test('F115_a_default_for_each_customer_waits_for_the_level_and_an_old_tool_leaves_it_alone', async (t) => {
+    const bin = oldPrograms('10d0dfa8');
+    const cluster = await Cluster.start(t, { nodes: 1, edges: 0, bin });
+    const acme = await Tenant.create(cluster, 'acme');
+    await acme.ctl('team', 'create', '--name', 'chat');
+    await acme.budget('customer', '*', '1');
+    await cluster.endNode(1);
+    cluster.bin = undefined;
+    await cluster.startNode(1);
+    await cluster.leader();
+    for (const change of [['--default', 'yes'], ['--team', 'chat']]) {
+        await assert.rejects(acme.ctl('budget', 'put', '--budget', '1', ...change), /needs feature level 20/);
+    }
+    await cluster.ctl('cluster', 'upgrade');
+    await acme.ctl('budget', 'put', '--budget', '1', '--default', 'yes');
+    const oldCtl = (...args) => run(join(bin, 'holdfastctl'), [...args, '--org', 'acme', '--config', cluster.dir], { env: cluster.env, check: false });
+    assert.equal((await oldCtl('budget', 'list')).status, 0);
+    assert.match((await oldCtl('budget', 'delete', '--budget', '1')).stderr, /version 0\.24\.0 or later/);
+});

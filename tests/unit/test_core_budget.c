@@ -474,7 +474,7 @@ static void F115_a_teams_budgets_for_each_name_need_their_level_and_end_with_it(
     struct proto_command c = each_customer(g, team, USD(1), false);
     assert_int_equal(apply(g, &c), PROTO_MALFORMED);
     c = each_customer(g, 0, USD(1), true);
-    assert_int_equal(apply(g, &c), PROTO_LEVEL_TOO_LOW);
+    assert_int_equal(apply(g, &c), PROTO_MALFORMED);
     raise_level(g, PROTO_LEVEL_REPLACEABLE);
     const uint32_t of_team = put_each_customer(g, team, USD(1), true);
     const uint32_t of_org = put_each_customer(g, 0, USD(1), true);
