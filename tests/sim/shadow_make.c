@@ -529,6 +529,15 @@ static uint32_t or_personal_key(const struct shadow_org *o, uint32_t key)
     return key;
 }
 
+static bool has_default_for_customers(const struct shadow_org *o)
+{
+    for (uint32_t i = 1; i <= o->budgets; i++)
+        if (o->budget[i].live && o->budget[i].replaceable &&
+            o->budget[i].scope == PROTO_SCOPE_customer)
+            return true;
+    return false;
+}
+
 /* Makes v a default, a team's budget or a name's own one, mostly for customers so that they meet.
  * Level 19 must refuse the team and the mark. */
 static void make_tier(const struct shadow_org *o, struct proto_budget_put *v)
@@ -536,15 +545,20 @@ static void make_tier(const struct shadow_org *o, struct proto_budget_put *v)
     if (v->given == 0 && !v->invited && !one_in(8)) {
         v->scope = one_in(4) ? (uint8_t)(PROTO_SCOPE_env + rnd(5)) : PROTO_SCOPE_customer;
         v->subject = 0;
-        v->selector = one_in(3) ? pick_name(customers + 1, 3) : proto_str_of("*");
+        v->selector = proto_str_of("*");
+        if (has_default_for_customers(o) && !one_in(3))
+            v->selector = pick_name(customers + 1, 3);
+        if (o->budgets + BATCH < SHADOW_BUDGETS - 1 && !one_in(4))
+            v->budget = 0;
+        if (!one_in(6))
+            v->models.n = 0;
     }
     const bool is_own = v->given == 0 && !proto_str_eq(v->selector, proto_str_of("*"));
     if (is_own && !one_in(10))
         return;
-    v->team = one_in(2) ? 0 : 1 + (uint32_t)rnd(o->teams + 1);
-    v->replaceable = !one_in(4) && later_field(20);
-    if (v->team == 0 && shadow_level(&w.shadow) >= 20 && one_in(2))
-        v->replaceable = true;
+    const bool may_replace = v->given != 0 || has_default_for_customers(o);
+    v->team = one_in(may_replace ? 2 : 6) ? 1 + (uint32_t)rnd(o->teams + 1) : 0;
+    v->replaceable = shadow_level(&w.shadow) >= 20 ? !one_in(6) : one_in(4);
     if (v->given != 0 && one_in(2))
         v->given |= 1u << offsetof(struct proto_budget_put_nth, team);
     if (v->given != 0 && one_in(2))
@@ -624,7 +638,8 @@ static void make_budget(unsigned org)
         v->subject = v->team = v->models.n = 0;
         v->selector = proto_str_of("*");
     }
-    if (shadow_level(&w.shadow) >= 19 && !only_credit_binds(org) && one_in(3))
+    if (shadow_level(&w.shadow) >= 19 && !only_credit_binds(org) &&
+        one_in(shadow_level(&w.shadow) >= 20 ? 2 : 8))
         make_tier(o, v);
     v->forecast_alert = later_field(6);
     if (v->given && later_field(6))
