@@ -22,7 +22,8 @@ add_library(holdfast_copy STATIC
     copy/backup.c copy/disk_machine.c copy/format.c copy/manifest.c copy/migrated.c copy/rebuild.c
     copy/committed.c copy/dropped.c copy/replayer.c copy/restore.c copy/restore_usage.c copy/seed_digest.c
     copy/seed_fetch.c copy/seed_messages.c copy/seed_node.c copy/seed_run.c copy/seed_server.c
-    copy/history.c copy/history_sources.c copy/inspect.c copy/seed_verify.c copy/state_copy.c
+    copy/history.c copy/history_parts.c copy/history_sources.c
+    copy/inspect.c copy/seed_verify.c copy/state_copy.c
     copy/damage.c copy/salvage.c)
 target_compile_definitions(holdfast_copy PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast_copy PUBLIC holdfast_core holdfast_archive holdfast_raft holdfast_usage)

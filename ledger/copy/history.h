@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Fetches a node's *history*: the entries before its log's first one, as far as other nodes have
  * them. A seeded node lacks them, and so does one that has set a damaged part aside (log_cut.h).
- * The latter also reads its last backup and its archive.
+ * The latter also reads its last backup and its archive, and copies only the entries that its kept
+ * segments lack (history_parts.h).
  *
  *   1. Copy    the entries into a log of their own, DATA/log/history-INDEX.
- *   2. Check   them. They are executed, followed by the node's own log, in DATA/history/work/state.
- *              That must give the node's chain.
+ *   2. Check   them. All parts are executed, followed by the node's own log, in a state under
+ *              DATA/history. That must give the node's chain.
  *   3. Move    their segments to the front of the node's log. Every reader of the log then has them.
  *
  * Each step continues where a crash has stopped it. If neither the copy nor those files have entry 1,
@@ -38,6 +39,7 @@ struct history_config {
     uint64_t gap;       /* Only the entries from here on are fetched; 0: all. */
     const char *backup; /* These two directories come before the other nodes; NULL: none. */
     const char *archive;
+    bool adopts_kept;       /* Kept segments join the log, and are not copied. */
     bool once;              /* One move is enough, because the node trims its log. */
     uint64_t segment_bytes; /* 0: the default */
     uint64_t keep_bytes;    /* Only the newest segments with so many bytes are kept; 0: all. */

@@ -3,7 +3,9 @@
 
 #include "ledger/copy/seed_run.h"
 #include "ledger/store/archive_history.h"
+#include "ledger/store/crash_mark.h"
 #include "ledger/store/files.h"
+#include "ledger/store/log_kept.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -80,6 +82,16 @@ static bool contradicts_log(struct archive *a, struct log_store *log)
     return differs;
 }
 
+void history_sources_compare(struct history_sources *s, struct log_store *log)
+{
+    for (unsigned i = 0; i < HISTORY_LOCAL_SOURCES; i++) {
+        if (s->local[i] && contradicts_log(s->local[i], log)) {
+            archive_close(s->local[i]);
+            s->local[i] = NULL;
+        }
+    }
+}
+
 /* Files that cannot be opened, or are of another history, are no source. The daily job reports them. */
 static void open_local(struct history_sources *s)
 {
@@ -92,12 +104,23 @@ static void open_local(struct history_sources *s)
     if (c->archive &&
         archive_history_of(&s->local[1], c->archive, &c->id.cluster, c->log, &ignored) != 0)
         s->local[1] = NULL;
-    for (unsigned i = 0; i < HISTORY_LOCAL_SOURCES; i++) {
-        if (s->local[i] && contradicts_log(s->local[i], c->log)) {
-            archive_close(s->local[i]);
-            s->local[i] = NULL;
-        }
-    }
+    history_sources_compare(s, c->log);
+}
+
+/* Release 0.23.0 leaves such a segment if its sources began in the middle of it. */
+static void open_overlap(struct history_sources *s)
+{
+    char dir[PATH_MAX];
+    struct log_kept kept = {0};
+    struct store_why ignored;
+    const struct log_range from_gap = {s->config->gap, UINT64_MAX};
+    crash_mark_begin("log");
+    (void)!log_kept_list(&kept, files_path(s->config->data, "log", dir), from_gap, &ignored);
+    for (unsigned i = 0; i < kept.n; i++)
+        if (kept.segment[i].first <= s->end && s->end < kept.segment[i].last)
+            (void)!log_kept_open(&s->overlap, dir, kept.segment[i].first, &ignored);
+    crash_mark_end();
+    log_kept_close(&kept);
 }
 
 static bool has_entries(const struct archive *a, uint64_t first, uint64_t last)
@@ -105,28 +128,32 @@ static bool has_entries(const struct archive *a, uint64_t first, uint64_t last)
     return a && archive_first(a) <= first && last <= archive_last(a);
 }
 
-/* A local source counts only if it leads to the log, or to another source that does. */
-static void reach_back(struct history_sources *s)
+/* A local source counts only if it leads to the range's end, or to another source that does. */
+uint64_t history_sources_reach(const struct history_sources *s, struct log_range range)
 {
+    uint64_t oldest = range.last + 1;
+    for (unsigned i = 0; i < s->config->n_others; i++)
+        if (s->first[i] > 0)
+            oldest = MIN(oldest, s->first[i]);
+    if (s->overlap)
+        oldest = MIN(oldest, log_store_first(s->overlap));
     for (unsigned turn = 0; turn < 2 * HISTORY_LOCAL_SOURCES; turn++) {
         const struct archive *a = s->local[turn % HISTORY_LOCAL_SOURCES];
-        if (s->oldest > 1 && has_entries(a, s->oldest - 1, s->oldest - 1))
-            s->oldest = archive_first(a);
+        if (oldest > 1 && has_entries(a, oldest - 1, oldest - 1))
+            oldest = archive_first(a);
     }
+    return MAX(oldest, range.first);
 }
 
 void history_sources_open(struct history_sources *s, const struct history_config *config,
                           uint64_t end)
 {
-    *s = (struct history_sources){.config = config, .end = end, .oldest = end + 1};
-    for (unsigned i = 0; i < config->n_others; i++) {
+    *s = (struct history_sources){.config = config, .end = end};
+    for (unsigned i = 0; i < config->n_others; i++)
         s->first[i] = find_first(s, config->others[i]);
-        if (s->first[i] > 0)
-            s->oldest = MIN(s->oldest, s->first[i]);
-    }
     open_local(s);
-    reach_back(s);
-    s->oldest = MAX(s->oldest, config->gap);
+    if (config->adopts_kept)
+        open_overlap(s);
 }
 
 struct archive *history_sources_start(const struct history_sources *s, uint64_t last)
@@ -140,23 +167,42 @@ struct archive *history_sources_start(const struct history_sources *s, uint64_t 
 void history_sources_close(struct history_sources *s)
 {
     log_page_close(&s->page);
+    log_store_close(s->overlap);
     for (unsigned i = 0; i < HISTORY_LOCAL_SOURCES; i++)
         archive_close(s->local[i]);
 }
 
-static bool read_local(struct history_sources *s, struct archive *a, uint64_t first, uint64_t term,
-                       struct store_why *why)
+static bool has_rising_terms(const struct log_page *page, uint64_t term)
 {
-    const unsigned max = (unsigned)MIN(s->end - first + 1, LOCAL_ENTRIES);
+    for (unsigned i = 0; i < page->n; i++) {
+        if (page->entries[i].term < term)
+            return false;
+        term = page->entries[i].term;
+    }
+    return true;
+}
+
+static bool read_overlap(struct history_sources *s, struct log_range range, uint64_t term,
+                         struct store_why *why)
+{
+    const unsigned max = (unsigned)MIN(range.last - range.first + 1, LOCAL_ENTRIES);
+    if (!s->overlap)
+        return false;
+    crash_mark_begin("log");
+    const int got = log_store_read(s->overlap, range.first, max, LOCAL_BYTES, &s->page, why);
+    crash_mark_end();
+    return got > 0 && has_rising_terms(&s->page, term);
+}
+
+static bool read_local(struct history_sources *s, struct archive *a, struct log_range range,
+                       uint64_t term, struct store_why *why)
+{
+    const uint64_t first = range.first;
+    const unsigned max = (unsigned)MIN(range.last - first + 1, LOCAL_ENTRIES);
     if (!has_entries(a, first, first) ||
         archive_read(a, first, max, LOCAL_BYTES, &s->page, why) <= 0)
         return false;
-    for (unsigned i = 0; i < s->page.n; i++) {
-        if (s->page.entries[i].term < term)
-            return false;
-        term = s->page.entries[i].term;
-    }
-    return true;
+    return has_rising_terms(&s->page, term);
 }
 
 static int read_from(struct history_sources *s, unsigned i, struct proto_seed_ask question,
@@ -169,24 +215,27 @@ static int read_from(struct history_sources *s, unsigned i, struct proto_seed_as
         s->first[i] = 0; /* Each further question would wait for its timeout. */
     if (rv == 0)
         rv = seed_read_entries(&a, question.at, term, &s->page, why);
-    if (rv == 0)
-        s->page.n = (unsigned)MIN(s->page.n, s->end - question.at + 1);
     return rv;
 }
 
-int history_sources_read(struct history_sources *s, uint64_t first, uint64_t term,
+int history_sources_read(struct history_sources *s, struct log_range range, uint64_t term,
                          struct store_why *why)
 {
+    const uint64_t first = range.first;
     struct store_why cause = s->silence;
+    if (read_overlap(s, range, term, &cause))
+        return 0;
     for (unsigned i = 0; i < HISTORY_LOCAL_SOURCES; i++)
-        if (read_local(s, s->local[i], first, term, &cause))
+        if (read_local(s, s->local[i], range, term, &cause))
             return 0;
     for (size_t k = 0; k < sizeof answer_bytes / sizeof *answer_bytes; k++) {
         for (unsigned i = 0; i < s->config->n_others; i++) {
             if (s->first[i] == 0 || s->first[i] > first)
                 continue;
-            if (read_from(s, i, entries_from(first, answer_bytes[k]), term, &cause) == 0)
-                return 0;
+            if (read_from(s, i, entries_from(first, answer_bytes[k]), term, &cause) != 0)
+                continue;
+            s->page.n = (unsigned)MIN(s->page.n, range.last - first + 1);
+            return 0;
         }
     }
     return store_why_set(why, -EAGAIN, "no node gives entry %" PRIu64 ": %s", first, cause.text);

@@ -7,6 +7,7 @@
 
 #include "ledger/copy/history.h"
 #include "ledger/store/archive.h"
+#include "ledger/store/log_damage.h"
 
 enum { HISTORY_LOCAL_SOURCES = 2 };
 
@@ -17,21 +18,26 @@ struct history_sources {
      * entries, and 0 if the node does not answer. */
     uint64_t first[SEED_OTHERS_MAX];
     struct archive *local[HISTORY_LOCAL_SOURCES]; /* the backup's log and the archive; NULL: none */
-    uint64_t oldest;                              /* the lowest first entry; at most end + 1 */
-    struct store_why silence;                     /* why a node does not answer; "": all answer */
-    struct log_page page;                         /* of the last read */
+    /* A kept segment that overlaps the node's log cannot join it, so it is a source. NULL: none. */
+    struct log_store *overlap;
+    struct store_why silence; /* why a node does not answer; "": all answer */
+    struct log_page page;     /* of the last read */
 };
 
 /* Asks every node where its log begins. */
 void history_sources_open(struct history_sources *s, const struct history_config *config,
                           uint64_t end);
 void history_sources_close(struct history_sources *s);
+/* Gives up the local sources whose entries differ from those of this log. */
+void history_sources_compare(struct history_sources *s, struct log_store *log);
+/* Returns the entry from which on the sources have the rest of the range; range.last + 1: none. */
+uint64_t history_sources_reach(const struct history_sources *s, struct log_range range);
 /* Returns local files that have all entries from 1 to `last`, or NULL. */
 struct archive *history_sources_start(const struct history_sources *s, uint64_t last);
-/* Reads at least one entry from `first` on into s->page, and none after s->end. Their terms are at
+/* Reads at least one entry from the start of the range into s->page. Their terms are at
  * least `term`, and never fall. -EAGAIN: no source gives that entry undamaged. */
 __attribute__((warn_unused_result)) int history_sources_read(struct history_sources *s,
-                                                             uint64_t first, uint64_t term,
+                                                             struct log_range range, uint64_t term,
                                                              struct store_why *why);
 
 #endif

@@ -4,6 +4,7 @@
 #include "ledger/copy/seed_client.h"
 #include "ledger/daily/record.h"
 #include "ledger/store/files.h"
+#include "ledger/store/log_kept.h"
 #include "ledger/store/origin.h"
 #include "ledger/store/repairs.h"
 #include "proto/base/clock.h"
@@ -22,6 +23,7 @@ enum {
     PAUSE_FIRST_MS = 250, /* The pause after a failure doubles each time. */
     PAUSE_MAX_MS = 60000,
     DISCARD_PAUSE_MAX_MS = 86400000, /* Copying everything again is expensive. */
+    DISCARDS_DOUBTED = 3, /* From then on, every other attempt does without the kept segments. */
     FAILURES_TOLD = 2,
     FAILURES_AWAITED = 12, /* They take about five minutes. */
     DISK_MARGIN = 128 << 20,
@@ -94,11 +96,18 @@ static int close_gap(const struct history_thread *h, struct log_gap gap, struct 
 
 static int fetch(struct history_thread *h, struct history_config config, struct store_why *why)
 {
+    char dir[PATH_MAX];
     struct daily_record daily;
     const struct log_gap gap = log_gap_read(config.data);
-    if (gap.first == 0)
+    /* The entries of a gap that the operator has accepted are still welcome. */
+    const bool repairs =
+        gap.first != 0 || (!config.once && log_kept_exists(files_path(config.data, "log", dir)));
+    if (!repairs)
         return history_fetch(&config, &h->attempt.facts, why);
     config.gap = gap.first;
+    config.adopts_kept = !h->attempt.doubts_kept;
+    /* A repair is urgent, so it may come closer to the reserve than other fetches. */
+    config.leave_bytes = config.yield_bytes + MIN(DISK_MARGIN, config.segment_bytes / 2);
     config.keep_bytes = 0; /* The log had these entries, so only its own rules may trim them. */
     add_local_sources(h, &daily, &config);
     const int fetched = history_fetch(&config, &h->attempt.facts, why);
@@ -162,6 +171,7 @@ static void begin_attempt(struct history_thread *h, const struct node *n)
     choose_sources(&h->attempt.config, &n->view, h->discards);
     if (h->discards > 0)
         h->attempt.turn++;
+    h->attempt.doubts_kept = h->discards >= DISCARDS_DOUBTED && h->attempt.turn % 2 == 0;
     h->attempt.genesis = *core_machine_cluster(n->machine);
     h->cancelled = false;
     h->ended = false;

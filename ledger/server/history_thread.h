@@ -40,6 +40,7 @@ struct history_thread {
         struct history_config config;
         struct proto_uuid genesis;
         unsigned turn; /* counts the attempts since the first discard */
+        bool doubts_kept;
         uint64_t rested_ms;
         int rv;
         struct history_facts facts;

@@ -10,6 +10,7 @@
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
 #include "ledger/store/log_cut.h"
+#include "ledger/store/log_kept.h"
 #include "ledger/store/log_mark.h"
 #include "ledger/store/repairs.h"
 #include "proto/base/clock.h"
@@ -30,6 +31,7 @@ struct repair {
     const struct node_config *config;
     const struct node_identity *id;
     char seeded[PATH_MAX];
+    bool log_was_damaged;
 };
 
 static bool has(const char *dir, const char *name)
@@ -361,6 +363,21 @@ static int repair_log(struct repair *r, struct proto_text *failure)
     return rv;
 }
 
+/* This is a step of every start, because a crash or release 0.23.0 may have ended after the cut. */
+static int keep_sound_segments(struct repair *r, struct proto_text *failure)
+{
+    const char *data = r->config->data;
+    struct store_why ignored;
+    int lock;
+    (void)failure;
+    if (data_dir_lock(data, 0, &lock, &ignored) != 0)
+        return 0;
+    if (data_dir_apart(data, check_owner, r, &ignored) == 0)
+        log_kept_sort(data, r->log_was_damaged);
+    data_dir_release(lock);
+    return 0;
+}
+
 /* ---- the whole ---- */
 
 /* The work may take long, and the node takes its signals only afterwards. */
@@ -412,8 +429,12 @@ int repair_if_damaged(const struct node_config *config, const struct node_identi
                  BASE_S("cause", why.text), NULL);
         rv = repair_or_stop(&r, repair_state, failure);
     }
-    if (rv || !has_damaged_log(&r, &why))
-        return rv;
-    base_log(BASE_LOG_ERROR, "log_damaged", BASE_S("cause", why.text), NULL);
-    return repair_or_stop(&r, repair_log, failure);
+    r.log_was_damaged = rv == 0 && has_damaged_log(&r, &why);
+    if (r.log_was_damaged) {
+        base_log(BASE_LOG_ERROR, "log_damaged", BASE_S("cause", why.text), NULL);
+        rv = repair_or_stop(&r, repair_log, failure);
+    }
+    if (rv == 0 && (r.log_was_damaged || log_gap_read(config->data).first != 0))
+        rv = repair_or_stop(&r, keep_sound_segments, failure);
+    return rv;
 }

@@ -9,8 +9,8 @@
  * seeding waits for all that the leader has.
  *
  * It then looks after a damaged log. If all damage lies before the checkpoint of its verified state,
- * it sets that start aside (log_cut.h) and serves, while history_thread.h fetches the entries again.
- * Otherwise only the other nodes can help, as in 3.
+ * it sets that start aside (log_cut.h) and serves, while history_thread.h fetches the damaged
+ * segments again. Otherwise only the other nodes can help, as in 3.
  *
  * Each repair is recorded (repairs.h). The node may be killed at any point.
  */

@@ -44,7 +44,7 @@ static int set_aside(const char *dir, uint64_t segment, int64_t time_us, struct 
     char name[NAME_BYTES], from[PATH_MAX], to[PATH_MAX];
     (void)snprintf(name, sizeof name, "%020" PRIu64, segment);
     (void)files_path(dir, name, from);
-    (void)snprintf(name, sizeof name, "damaged-%" PRId64 "-%020" PRIu64, time_us, segment);
+    (void)snprintf(name, sizeof name, LOG_CUT_PREFIX "%" PRId64 "-%020" PRIu64, time_us, segment);
     if (rename(from, files_path(dir, name, to)) != 0)
         return store_why_set(why, -errno, "rename %s: %s", from, strerror(errno));
     return files_sync_dir(dir, why);

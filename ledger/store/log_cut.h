@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Sets the damaged start of a stopped node's log aside, so that the log looks trimmed. Nothing is
- * deleted: the segments stay in the log's directory, as damaged-TIME-INDEX.
+ * deleted: the segments stay in the log's directory, as damaged-TIME-INDEX. The sound ones among
+ * them are then kept for the repair (log_kept.h).
  *
  *   1. The sound end of the last damaged segment is copied to sound-INDEX.
  *   2. The gap is recorded (repairs.h), and then the file CUT. From here on, a crash is resumed.
@@ -14,6 +15,8 @@
 
 #include "ledger/store/log_damage.h"
 #include "ledger/store/state_store.h"
+
+#define LOG_CUT_PREFIX "damaged-"
 
 /* Cuts the log after its last damage, if it has any. `checkpoint` is of the node's verified state.
  * -EUCLEAN: the damage reaches past the checkpoint, or the log's end is unknown. */

@@ -105,14 +105,26 @@ static int prepend_one(struct log_store *s, struct log_store *older, struct stor
     return rv ? rv : files_sync_dir(s->dir, why);
 }
 
-int log_store_prepend(struct log_store *s, struct log_store *older, struct store_why *why)
+static int prepend_log(struct log_store *s, const struct log_store_config *config,
+                       struct store_why *why)
+{
+    struct log_store *older = NULL;
+    int rv = log_store_open(&older, s->dir, LOG_STORE_COPY, config, why);
+    while (rv == 0 && older->n > 0)
+        rv = prepend_one(s, older, why);
+    log_store_close(older);
+    return rv;
+}
+
+int log_store_prepend(struct log_store *s, const struct log_store_config *older, unsigned n,
+                      struct store_why *why)
 {
     const int fd = log_exclude_holders(s, why);
     if (fd < 0)
         return fd;
     int rv = 0;
-    while (rv == 0 && older->n > 0)
-        rv = prepend_one(s, older, why);
+    while (rv == 0 && n > 0)
+        rv = prepend_log(s, &older[--n], why);
     (void)close(fd);
     return rv;
 }

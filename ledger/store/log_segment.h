@@ -41,8 +41,8 @@ struct log_segment {
 
 struct log_store {
     char dir[PATH_MAX - 64];
-    char prefix[16];
-    uint64_t from;         /* as in struct log_store_config */
+    char prefix[LOG_PREFIX_BYTES];
+    uint64_t from, until;  /* as in struct log_store_config */
     bool skips_bad_frames; /* likewise */
     enum log_store_mode mode;
     uint64_t segment_bytes;

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #define SEGMENT_BYTES_DEFAULT (UINT64_C(1) << 30)
@@ -46,7 +47,8 @@ static int find_segments(struct log_store *s, struct store_why *why)
         if (!name)
             continue;
         uint64_t first = index_of_name(name, "");
-        if (first > 0 && first >= s->from && !segment_add(s, first))
+        const bool is_wanted = first >= s->from && (s->until == 0 || first <= s->until);
+        if (first > 0 && is_wanted && !segment_add(s, first))
             rv = store_why_set(why, -ENOMEM, "no memory for the log's segments");
         /* Left by a crash while a segment was made or deleted; not part of the log. */
         if (s->mode == LOG_STORE_WRITE &&
@@ -120,10 +122,11 @@ static int load(struct log_store *s, struct store_why *why)
 static int prepare_writer(struct log_store *s, struct store_why *why)
 {
     if (s->n == 0) {
-        int rv = segment_create(s, 1, why);
+        const uint64_t first = MAX(s->from, 1);
+        int rv = segment_create(s, first, why);
         if (rv)
             return rv;
-        struct log_segment *g = segment_add(s, 1);
+        struct log_segment *g = segment_add(s, first);
         if (!g)
             return store_why_set(why, -ENOMEM, "no memory for the log's segments");
         rv = segment_open(s, g, why);
@@ -174,10 +177,12 @@ int log_store_open(struct log_store **out, const char *dir, enum log_store_mode 
     if (!s)
         return store_why_set(why, -ENOMEM, "no memory to open %s", dir);
     s->mode = mode;
-    if (config && mode != LOG_STORE_WRITE) {
+    if (config && (mode != LOG_STORE_WRITE || config->prefix)) {
         s->from = config->from;
-        s->skips_bad_frames = config->skips_bad_frames;
+        s->until = config->until;
     }
+    if (config && mode != LOG_STORE_WRITE)
+        s->skips_bad_frames = config->skips_bad_frames;
     if (config && config->prefix)
         (void)snprintf(s->prefix, sizeof s->prefix, "%s", config->prefix);
     s->segment_bytes =

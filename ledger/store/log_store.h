@@ -25,13 +25,17 @@
 
 struct log_store;
 
+enum { LOG_PREFIX_BYTES = 32 };
+
 struct log_store_config {
     uint64_t segment_bytes; /* a segment is sealed at this size; 0: 1 GiB */
     /* A second log can share the directory, if the names of its segments begin with a prefix. */
-    const char *prefix; /* at most 15 bytes; NULL: none */
-    /* These two are only for a reader that salvages a damaged log. */
-    uint64_t from;         /* Segments that begin before this entry are left out. */
-    bool skips_bad_frames; /* The log ends before any damage to its write-ahead file. */
+    const char *prefix; /* shorter than LOG_PREFIX_BYTES; NULL: none */
+    /* Segments that begin before `from` or after `until` are left out; 0: no limit. A writer without
+     * a prefix ignores both. */
+    uint64_t from, until;
+    /* For a reader that salvages: the log ends before any damage to its write-ahead file. */
+    bool skips_bad_frames;
 };
 
 enum log_store_mode {
@@ -136,12 +140,13 @@ __attribute__((warn_unused_result)) int log_store_refresh(struct log_store *s,
 __attribute__((warn_unused_result)) int log_store_trim(struct log_store *s, uint64_t index,
                                                        struct store_why *why);
 
-/* Moves all entries of `older` to the front of the log. Both are of mode WRITE, in one directory.
- * Any thread may call it while the writer appends. Afterwards `older` can only be asked for its
- * range, and closed. After a failure or a crash, its newest segments may have moved.
+/* Moves the segments of n closed logs, which share the directory, to the front of the log. `older`
+ * has them in order. Any thread may call it while the writer appends. After a failure or a crash,
+ * the newest segments may have moved.
  * -EBUSY: somebody holds the log. -ERANGE, -EUCLEAN: indexes or terms do not join. */
-__attribute__((warn_unused_result)) int
-log_store_prepend(struct log_store *s, struct log_store *older, struct store_why *why);
+__attribute__((warn_unused_result)) int log_store_prepend(struct log_store *s,
+                                                          const struct log_store_config *older,
+                                                          unsigned n, struct store_why *why);
 
 /* A trim may have been decided before older entries moved in. So after log_store_prepend, each trim
  * fails with -EBUSY until this is called with the log's first entry. Any thread. */

@@ -98,6 +98,18 @@ static void add_old_level(struct attention_list *list, const struct survey_node 
 
 /* ---- damaged data ---- */
 
+/* A node reports progress or trouble only if it has found older entries. */
+static const char *gap_advice(const struct survey_log *log)
+{
+    if (log->percent > 0 || log->trouble[0] != '\0')
+        return "No charge is lost. The node has found a copy. Wait for the repair, and fix what "
+               "keeps the node from fetching the history. See 'The log is damaged' in "
+               "docs/operate/recovery.md.";
+    return "No charge is lost. The node keeps looking for a copy. If there is none, accept the gap "
+           "with 'holdfastctl daily --clear-drift' on its machine. See 'The log is damaged' in "
+           "docs/operate/recovery.md.";
+}
+
 static void add_damage(struct attention_list *list, const struct survey_node *node)
 {
     const struct risk_facts *risks = &node->risks;
@@ -109,10 +121,7 @@ static void add_damage(struct attention_list *list, const struct survey_node *no
                       "daily' on its machine.",
                       "The %s of node %s is damaged.", risks->damaged_log ? "log" : "state", id);
     else if (risks->log_gap != 0 && risks->log_gap < node->log.first)
-        attention_say(list, ATTENTION_damage, id, 0,
-                      "No charge is lost. The node keeps looking for a copy. If there is none, "
-                      "accept the gap with 'holdfastctl daily --clear-drift' on its machine. See "
-                      "'The log is damaged' in docs/operate/recovery.md.",
+        attention_say(list, ATTENTION_damage, id, 0, gap_advice(&node->log),
                       "The log of node %s has a gap: it has set the entries %" PRIu64 " to %" PRIu64
                       " aside because of damage.",
                       id, risks->log_gap, node->log.first - 1);

@@ -3,10 +3,11 @@
 // or a trimming: in the N-th of its calls that change a file, for N from the first to the last. What is
 // left is sound, or refused with the reason; and what that reason asks for makes a repetition succeed.
 import assert from 'node:assert/strict';
-import { existsSync, appendFileSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, appendFileSync, cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from '../e2e/lib/cluster.mjs';
+import { damageLateSegment, namesInLog, repaired } from '../e2e/lib/long-log.mjs';
 import { preloading, program, temporary } from '../e2e/lib/place.mjs';
 import { Program, run } from '../e2e/lib/process.mjs';
 import { nodesAgree } from '../e2e/lib/tenant.mjs';
@@ -229,4 +230,31 @@ test('F45_nodes_that_die_in_the_middle_of_archiving_and_trimming_go_on', { skip,
             return answer.status === 0;
         }, { deadlineMs: 30_000 }).catch((error) => { throw new Error(`${error.message}\n${answer?.said}`); });
     }
+});
+
+test('a repair of the log that is interrupted is finished by the next start', { skip, timeout: 240_000 }, async (t) => {
+    const { cluster: single, data } = await damageLateSegment(t, 4), saved = join(place, 'damaged');
+    cpSync(data, saved, { recursive: true });
+    let deaths = 0;
+    for (let at = 1, died = true; died; at += POINTS > 8 ? 1 : 5) {
+        clear(data);
+        cpSync(saved, data, { recursive: true });
+        single.launch = () => ({ env: { ...preloading('holdfast-shim.so'), HOLDFAST_SHIM_DIE: `names:${at}` } });
+        await single.startNode(1).catch(() => {}); // It may die in its start.
+        const node = single.nodes.get(1), hasDied = () => node === undefined || node.exit !== null;
+        await until('its death, or the end of the gap', () => hasDied() || !existsSync(join(data, 'GAP')));
+        died = hasDied();
+        deaths += died ? 1 : 0;
+        if (node !== undefined) {
+            await single.killNode(1);
+        }
+        single.launch = () => ({});
+        await single.startNode(1);
+        await repaired(single);
+        await single.endNode(1);
+        assert.equal(namesInLog(data, /^(damaged|kept)-/).length, 1, `after call ${at}`);
+        assert.equal((await single.replay(1)).status, 0, `after call ${at}`);
+    }
+    t.diagnostic(`${deaths} deaths`);
+    assert.ok(deaths > 2);
 });

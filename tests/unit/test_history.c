@@ -7,10 +7,14 @@
 #include "ledger/copy/seed_server.h"
 #include "ledger/store/files.h"
 #include "ledger/store/log_cut.h"
+#include "ledger/store/log_kept.h"
 #include "ledger/store/thread.h"
 #include "tests/replay/fixture.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <inttypes.h>
 #include <lmdb.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -43,9 +47,12 @@ static char data[128];
 /* ---- kills ---- */
 
 static unsigned steps_left; /* The process ends before that change of its files; 0: never. */
+static pid_t stepper;       /* Its children only read, and are not ended. */
 
 static void step(void)
 {
+    if (getpid() != stepper)
+        return;
     if (steps_left == 1)
         _exit(KILLED);
     if (steps_left > 0)
@@ -239,15 +246,21 @@ static void F87_the_history_joins_a_log_that_is_being_written(void **state)
     assert_true(log_store_segments(config.log) > 3);
 }
 
-static bool is_killed_at(unsigned at)
+static int open_and_fetch(void)
+{
+    reopen_log();
+    return fetch();
+}
+
+static bool is_killed_at(unsigned at, int (*work)(void))
 {
     int status = 0;
     close_log();
     const pid_t child = fork();
     if (child == 0) {
-        reopen_log();
+        stepper = getpid();
         steps_left = at;
-        _exit(fetch() != 0);
+        _exit(work() != 0);
     }
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_true(status == 0 || (WIFEXITED(status) && WEXITSTATUS(status) == KILLED));
@@ -261,7 +274,7 @@ static void F87_a_kill_at_any_step_leaves_a_sound_log_and_the_next_attempt_finis
     (void)state;
     for (unsigned at = 1; killed; at++) {
         seed_at(made.applied);
-        killed = is_killed_at(at);
+        killed = is_killed_at(at, open_and_fetch);
         reopen_log();
         if (log_store_first(config.log) > 1) {
             half_moved++;
@@ -418,6 +431,236 @@ static void F87_a_retention_bounds_the_copy_and_ends_the_search(void **state)
     assert_fetched_from(log_store_first(config.log));
 }
 
+/* ---- repairs ---- */
+
+enum { SEGMENTS_MAX = 32 };
+
+static struct log_span spans[SEGMENTS_MAX]; /* of the log before its damage */
+static unsigned n_spans;
+
+static size_t count_of(const char *pattern)
+{
+    glob_t found = {0};
+    (void)glob(store_tmp_path(pattern), 0, NULL, &found);
+    const size_t n = found.gl_pathc;
+    globfree(&found);
+    return n;
+}
+
+/* Makes a stopped node with the whole log. Its segments end elsewhere than those of any copy. */
+static void make_whole_log(void)
+{
+    enum { STEP = 4 };
+    const struct log_store_config small = {.segment_bytes = SEGMENT_BYTES * 3 / 4};
+    seed_at(made.applied);
+    close_log();
+    assert_int_equal(
+        log_store_open(&config.log, store_tmp_path("node/log"), LOG_STORE_WRITE, &small, &why), 0);
+    for (uint64_t at = 1; at <= made.applied; at += STEP) {
+        const struct log_range some = {at, MIN(at + STEP - 1, made.applied)};
+        assert_int_equal(log_copy_range(truth, config.log, some, &why), 0);
+    }
+    n_spans = 0;
+    while (n_spans < SEGMENTS_MAX && log_store_span(config.log, n_spans, &spans[n_spans]))
+        n_spans++;
+    assert_in_range(n_spans, 6, SEGMENTS_MAX - 1);
+    close_log();
+    config.gap = 1;
+    config.adopts_kept = true;
+}
+
+/* Flips a bit in an entry at the start or the end of segment i. Returns that entry. */
+static uint64_t damage(const char *prefix, unsigned i, bool at_end)
+{
+    static char bytes[4 << 20];
+    char path[PATH_MAX];
+    struct log_page page = {0};
+    uint64_t index = at_end ? spans[i].last : spans[i].first;
+    while (log_store_read(truth, index, 1, 1, &page, &why) == 1 &&
+           page.entries->kind != ENTRY_COMMAND)
+        index++;
+    (void)snprintf(path, sizeof path, "%s/log/%s%020" PRIu64 "/data.mdb", data, prefix,
+                   spans[i].first);
+    const int fd = open(path, O_RDWR | O_CLOEXEC);
+    if (fd < 0)
+        abort();
+    const ssize_t got = pread(fd, bytes, sizeof bytes, 0);
+    assert_in_range(got, 1, sizeof bytes - 1);
+    const size_t n = (size_t)got, len = page.entries->len;
+    for (char *at; (at = memmem(bytes, n, page.entries->data, len)) != NULL;)
+        at[len / 2] ^= 1;
+    assert_int_equal(pwrite(fd, bytes, n, 0), n);
+    assert_int_equal(close(fd), 0);
+    log_page_close(&page);
+    return index;
+}
+
+static int cut(void)
+{
+    const struct state_meta checkpoint = {.applied_index = made.applied,
+                                          .applied_term = config.applied.term};
+    close_log();
+    const int rv = log_cut_resume(data, &why);
+    return rv ? rv : log_cut_damage(data, &checkpoint, &why);
+}
+
+/* Does what a node's start does, and then one attempt. */
+static int repair(void)
+{
+    const int rv = cut();
+    if (rv)
+        return rv;
+    log_kept_sort(data, true);
+    return open_and_fetch();
+}
+
+static void assert_repaired(size_t damaged)
+{
+    assert_int_equal(count_of("node/log/damaged-*"), damaged);
+    assert_int_equal(count_of("node/log/[hkpsu]*-*"), 0);
+    assert_fetched_from(1);
+}
+
+/* An answer may reach past the wanted entries, so the peers refuse what must not be asked for. */
+static void serve_only_from(unsigned i)
+{
+    peers[1].first = peers[2].first = spans[i].first;
+}
+
+static void a_repair_fetches_only_the_damaged_segment(void **state)
+{
+    (void)state;
+    make_whole_log();
+    const unsigned places[] = {0, n_spans / 2, n_spans - 1};
+    for (size_t i = 0; i < 2 * sizeof places / sizeof *places; i++) {
+        make_whole_log();
+        (void)damage("", places[i / 2], i % 2);
+        serve_only_from(places[i / 2]);
+        assert_int_equal(repair(), 0);
+        assert_repaired(1);
+    }
+}
+
+static void a_repair_fetches_no_segment_between_two_damaged_ones(void **state)
+{
+    (void)state;
+    make_whole_log();
+    (void)damage("", 0, true);
+    (void)damage("", n_spans - 2, false);
+    peers[1].damaged = peers[2].damaged = spans[2].last;
+    assert_int_equal(repair(), 0);
+    assert_repaired(2);
+}
+
+static void a_repair_replaces_a_missing_segment(void **state)
+{
+    char path[PATH_MAX];
+    (void)state;
+    make_whole_log();
+    (void)snprintf(path, sizeof path, "%s/log/%020" PRIu64, data, spans[3].first);
+    files_remove(path);
+    serve_only_from(3);
+    assert_int_equal(repair(), 0);
+    assert_repaired(0);
+}
+
+static void a_repair_that_is_killed_at_any_step_is_finished_by_the_next_start(void **state)
+{
+    unsigned half_moved = 0;
+    bool killed = true;
+    (void)state;
+    for (unsigned at = 1; killed; at++) {
+        make_whole_log();
+        (void)damage("", 0, true);
+        (void)damage("", 3, false);
+        killed = is_killed_at(at, repair);
+        assert_int_equal(cut(), 0);
+        reopen_log();
+        if (log_store_first(config.log) <= spans[3].first) {
+            half_moved++;
+            config.n_others = 0; /* The rest needs no other node. */
+        }
+        assert_int_equal(repair(), 0);
+        assert_int_equal(count_of("node/log/damaged-*"), 2);
+        assert_int_equal(count_of("node/log/kept-*"), 0);
+        files_remove(store_tmp_path("node/history")); /* A kill after the move can leave it. */
+        assert_fetched_from(1);
+    }
+    assert_true(half_moved > 3);
+}
+
+static void sound_segments_wait_for_a_true_copy_of_the_damaged_one(void **state)
+{
+    (void)state;
+    make_whole_log();
+    const uint64_t index = damage("", 4, true);
+    config.n_others = 0;
+    assert_int_equal(repair(), 0);
+    assert_false(facts.lacking);
+    assert_int_equal(count_of("node/log/kept-*"), 4);
+
+    config.n_others = 1;
+    peers[1].server = forger;
+    assert_int_equal(fetch(), -EUCLEAN);
+    assert_int_equal(log_store_first(config.log), index + 1);
+    assert_int_equal(count_of("node/log/kept-*"), 4);
+
+    config.n_others = 0;
+    config.gap = spans[4].first - 1;
+    back_up(truth);
+    config.gap = 1;
+    assert_int_equal(fetch(), 0);
+    assert_repaired(1);
+}
+
+static void damage_during_a_gap_is_repaired_too(void **state)
+{
+    (void)state;
+    make_whole_log();
+    (void)damage("", 3, false);
+    config.n_others = 0;
+    assert_int_equal(repair(), 0);
+    close_log();
+    (void)damage("", 5, false);
+    assert_int_equal(repair(), 0);
+    (void)damage(LOG_KEPT_PREFIX, 1, true);
+    config.n_others = 2;
+    serve_only_from(1);
+    assert_int_equal(fetch(), -EUCLEAN);
+    assert_int_equal(fetch(), 0);
+    assert_repaired(3);
+}
+
+static void a_repair_takes_over_from_a_release_that_copies_all_segments(void **state)
+{
+    (void)state;
+    make_whole_log();
+    (void)damage("", 5, false);
+    assert_int_equal(cut(), 0);
+    config.adopts_kept = false;
+    peers[1].damaged = peers[2].damaged = spans[2].last;
+    assert_int_equal(open_and_fetch(), -EAGAIN);
+    assert_true(count_of("node/log/history-*") > 0);
+    config.adopts_kept = true;
+    assert_int_equal(repair(), 0);
+    assert_repaired(1);
+}
+
+static void a_kept_segment_that_overlaps_the_log_gives_the_entries_before_it(void **state)
+{
+    (void)state;
+    make_whole_log();
+    (void)damage("", 5, false);
+    assert_int_equal(cut(), 0);
+    config.adopts_kept = false;
+    peers[1].first = peers[2].first = spans[3].last;
+    assert_int_equal(open_and_fetch(), 0);
+    assert_int_equal(log_store_first(config.log), spans[3].last);
+    config.adopts_kept = true;
+    assert_int_equal(repair(), 0);
+    assert_fetched_from(1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -431,6 +674,14 @@ int main(void)
         cmocka_unit_test(F87_entries_that_the_sources_have_trimmed_meanwhile_are_set_aside),
         cmocka_unit_test(F87_a_filling_disk_pauses_the_copy_and_then_takes_its_space_back),
         cmocka_unit_test(F87_a_retention_bounds_the_copy_and_ends_the_search),
+        cmocka_unit_test(a_repair_fetches_only_the_damaged_segment),
+        cmocka_unit_test(a_repair_fetches_no_segment_between_two_damaged_ones),
+        cmocka_unit_test(a_repair_replaces_a_missing_segment),
+        cmocka_unit_test(a_repair_that_is_killed_at_any_step_is_finished_by_the_next_start),
+        cmocka_unit_test(sound_segments_wait_for_a_true_copy_of_the_damaged_one),
+        cmocka_unit_test(damage_during_a_gap_is_repaired_too),
+        cmocka_unit_test(a_repair_takes_over_from_a_release_that_copies_all_segments),
+        cmocka_unit_test(a_kept_segment_that_overlaps_the_log_gives_the_entries_before_it),
     };
     return cmocka_run_group_tests(tests, setup, teardown);
 }

@@ -438,8 +438,8 @@ static void older_entries_are_prepended_to_a_log_with_unfolded_ones(void **state
     append(1, 1);
     append(2, 2);
     assert_int_equal(log_store_unfolded(rig.log).first, 6);
-    assert_int_equal(log_store_prepend(rig.log, older, &why), 0);
     log_store_close(older);
+    assert_int_equal(log_store_prepend(rig.log, &config, 1, &why), 0);
     append(1, 2);
     assert_int_equal(check(rig.log), 8);
     assert_int_equal(check_copy("log"), 8);

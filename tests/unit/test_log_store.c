@@ -200,8 +200,8 @@ static void F87_a_trim_from_before_a_prepend_deletes_nothing(void **state)
                      0);
     append(older, 1, 200, 1);
     append(s, 201, 600, 1);
-    assert_int_equal(log_store_prepend(s, older, &why), 0);
     log_store_close(older);
+    assert_int_equal(log_store_prepend(s, &config, 1, &why), 0);
     assert_int_equal(log_store_trim(s, 500, &why), -EBUSY);
     log_store_allow_trims(s, 201); /* The archive was checked before the entries moved in. */
     assert_int_equal(log_store_trim(s, 500, &why), -EBUSY);

@@ -34,7 +34,9 @@ static bool begin(struct prover *p)
     p->start = r->machine.at.index;
     p->continues = p->start == 0;
     const uint64_t first = source_first(&r->source);
-    if (first == 0 || first > p->start + 1)
+    if (!source_check_cut(&r->source, p->start + 1, &r->verdict))
+        return false;
+    if ((first == 0 || first > p->start + 1) && !source_is_kept(&r->source, p->start + 1))
         return FAIL(p, REPLAY_UNUSABLE,
                     "the log lacks entry %" PRIu64 ": it was trimmed, or the node was seeded. Give "
                     "--archive DIR, or --from-backup DIR with a backup from %s the call",

@@ -125,8 +125,9 @@ static int check_archive(struct replay_source *s, uint64_t first, const char *di
         v->reason = REPLAY_MISSING_HISTORY;
         v->first_entry = first;
         return replay_fail(v, REPLAY_UNUSABLE, 0,
-                           "the archive ends at entry %" PRIu64 ", the log begins at %" PRIu64,
-                           end->last, first);
+                           "the archive ends at entry %" PRIu64 ", the log begins at %" PRIu64 "%s",
+                           end->last, first,
+                           s->cut_start != 0 ? ": the node has set a damaged segment aside" : "");
     }
     const bool own = s->has_identity && proto_uuid_eq(&end->cluster, &s->identity.cluster);
     if (own && term != 0 && term != end->last_term)
@@ -168,6 +169,54 @@ static int open_archives(struct replay_source *s, const struct replay_options *o
     s->part[0] = archive;
     s->parts++;
     return check_archive(s, first, last_dir, v);
+}
+
+/* ---- a log whose start was set aside ---- */
+
+static bool is_cut(const struct replay_source *s, uint64_t index)
+{
+    const uint64_t first = source_first(s);
+    return s->cut_start != 0 && index >= s->cut_start && (first == 0 || index < first);
+}
+
+static int open_kept(struct replay_source *s, const char *dir, struct replay_verdict *v)
+{
+    struct store_why why = {{0}};
+    s->cut_start = log_kept_cut_start(dir);
+    if (s->cut_start == 0 || log_first(s) == 0)
+        return 0;
+    const int rv = log_kept_list(&s->kept, files_path(dir, "log", s->log_dir),
+                                 (struct log_range){s->cut_start, log_first(s) - 1}, &why);
+    return rv ? replay_fail_store(v, rv, &why) : 0;
+}
+
+/* Returns the oldest kept segment that has this entry or a later one, or NULL. */
+static const struct log_kept_segment *kept_from(const struct replay_source *s, uint64_t index)
+{
+    for (unsigned i = 0; i < s->kept.n; i++)
+        if (index <= s->kept.segment[i].last)
+            return &s->kept.segment[i];
+    return NULL;
+}
+
+bool source_is_kept(const struct replay_source *s, uint64_t index)
+{
+    const struct log_kept_segment *g = kept_from(s, index);
+    return is_cut(s, index) && g && g->first <= index;
+}
+
+bool source_check_cut(const struct replay_source *s, uint64_t index, struct replay_verdict *v)
+{
+    if (!is_cut(s, index) || source_is_kept(s, index))
+        return true;
+    v->reason = REPLAY_MISSING_HISTORY;
+    v->first_entry = source_first(s);
+    return REPLAY_FAIL(v, REPLAY_UNUSABLE, 0,
+                       "the log has a gap from entry %" PRIu64 " on: the node has set a damaged "
+                       "segment aside. 'holdfastctl status' shows whether it has found a copy. Give "
+                       "--archive DIR with those entries, or --from-backup DIR with a backup from "
+                       "after the gap",
+                       index);
 }
 
 /* ---- the directory ---- */
@@ -229,7 +278,9 @@ static int open_node(struct replay_source *s, const struct replay_options *o,
         rv = check_file(o->dir, "state", v);
     if (rv == 0)
         rv = read_vote(s, o->dir, v);
-    return rv ? rv : open_stores(s, o->dir, v);
+    if (rv == 0)
+        rv = open_stores(s, o->dir, v);
+    return rv ? rv : open_kept(s, o->dir, v);
 }
 
 int source_open(struct replay_source *s, const struct replay_options *o, struct replay_verdict *v)
@@ -248,6 +299,8 @@ void source_close(struct replay_source *s)
     for (unsigned i = 0; i < s->parts; i++)
         archive_close(s->part[i]);
     log_store_close(s->log);
+    log_store_close(s->kept_log);
+    log_kept_close(&s->kept);
     log_store_unhold(s->hold);
     state_store_close(s->state);
     *s = (struct replay_source){0};
@@ -293,11 +346,38 @@ static int read_log(struct replay_source *s, uint64_t first, uint64_t max, struc
     return -1;
 }
 
+static int read_kept(struct replay_source *s, uint64_t first, uint64_t max, struct replay_verdict *v)
+{
+    struct store_why why = {{0}};
+    int got = 0;
+    if (!s->kept_log || log_store_term(s->kept_log, first) == 0) {
+        log_store_close(s->kept_log);
+        s->kept_log = NULL;
+        got = log_kept_open(&s->kept_log, s->log_dir, kept_from(s, first)->first, &why);
+    }
+    if (got == 0)
+        got = log_store_read(s->kept_log, first, (unsigned)MIN(max, source_first(s) - first),
+                             SOURCE_PAGE_BYTES, &s->page, &why);
+    if (got >= 0)
+        return got;
+    (void)replay_fail(v, got == -EUCLEAN ? REPLAY_MISMATCH : REPLAY_UNUSABLE, first,
+                      "a kept segment, at entry %" PRIu64 " or after it: %s", first, why.text);
+    return -1;
+}
+
 bool source_need(struct replay_source *s, uint64_t first, uint64_t last, struct replay_verdict *v)
 {
     const uint64_t max = MIN(last - first + 1, SOURCE_PAGE_ENTRIES);
     const bool in_files = s->parts > 0 && (log_first(s) == 0 || first < log_first(s));
-    const int got = in_files ? read_files(s, first, max, v) : read_log(s, first, max, v);
+    if (!source_check_cut(s, first, v))
+        return false;
+    int got;
+    if (source_is_kept(s, first))
+        got = read_kept(s, first, max, v);
+    else if (in_files)
+        got = read_files(s, first, max, v);
+    else
+        got = read_log(s, first, max, v);
     if (got == 0)
         (void)replay_fail(v, REPLAY_MISMATCH, first, "entry %" PRIu64 " is missing in the log",
                           first);

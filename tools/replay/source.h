@@ -10,10 +10,13 @@
 #define HOLDFAST_TOOLS_REPLAY_SOURCE_H
 
 #include "ledger/store/archive.h"
+#include "ledger/store/log_kept.h"
 #include "ledger/store/state_store.h"
 #include "ledger/store/vote_store.h"
 #include "tools/replay/options.h"
 #include "tools/replay/verdict.h"
+
+#include <limits.h>
 
 enum {
     SOURCE_PAGE_ENTRIES = 4096,     /* entries read at once, at most ... */
@@ -27,6 +30,10 @@ struct replay_source {
      * two overlap, the later one is read. */
     struct archive *part[SOURCE_PARTS];
     unsigned parts;
+    uint64_t cut_start;         /* the first entry that was set aside because of damage; 0: none */
+    struct log_kept kept;       /* the sound segments from there on */
+    struct log_store *kept_log; /* the one that was read last; NULL: none */
+    char log_dir[PATH_MAX];
     int hold;          /* keeps the node from trimming its log meanwhile */
     bool first_format; /* a backup that b675346 made */
     struct state_store *state;
@@ -45,6 +52,11 @@ void source_close(struct replay_source *s);
 uint64_t source_first(const struct replay_source *s);
 uint64_t source_last(const struct replay_source *s);
 
+/* Returns whether this entry is read from a kept segment. A gap may follow it. */
+bool source_is_kept(const struct replay_source *s, uint64_t index);
+/* false: this entry was set aside because of damage, as the verdict says. */
+__attribute__((warn_unused_result)) bool source_check_cut(const struct replay_source *s,
+                                                          uint64_t index, struct replay_verdict *v);
 /* Reads entry `first` and some after it into s->page, at most up to `last`. false: it is missing or
  * cannot be read, as the verdict says. */
 __attribute__((warn_unused_result)) bool source_need(struct replay_source *s, uint64_t first,

@@ -177,10 +177,13 @@ static bool check_history(struct replay *r, const struct audited *audited)
     uint64_t first = source_first(&r->source);
     if (first == 0) /* A seeded node may have a state, and no log yet. */
         first = audited->index + 1;
-    if (first <= start + 1)
+    if (first <= start + 1 || source_is_kept(&r->source, start + 1))
         return true;
+    const bool names_damage = !source_check_cut(&r->source, start + 1, &r->verdict);
     r->verdict.reason = REPLAY_MISSING_HISTORY;
     r->verdict.first_entry = first;
+    if (names_damage)
+        return false;
     if (start > 0)
         return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
                            "entries %" PRIu64 " to %" PRIu64 " are missing between the backup of "
