@@ -8,6 +8,8 @@ import { figure, median } from './table.mjs';
 
 const USED = 0.5; // of a core in the sizing; the rest is for peaks
 const DAY_SECONDS = 86_400;
+const STATE_DAYS = 7;
+const CALLS_MB = 2048; // the default of [report] calls_mb
 
 /** Rounds to two significant digits. */
 function about(value) {
@@ -134,19 +136,37 @@ const writesScenario = (rate) => (rate < 200 ? 'quiet' : 'writes');
 
 function disk({ atRate }) {
     const row = (rate) => {
-        const [kb, gb, requests, flushes] = ['kb', 'gb_a_day', 'requests', 'flushes'].map((key) => atRate(writesScenario(rate), rate, key));
-        return [figure(rate), `${about(kb)} KB`, `${about(gb)} GB`, `${about(gb * 365 / 1000)} TB`, about(requests), about(flushes)];
+        const [kb, requests, flushes] = ['kb', 'requests', 'flushes'].map((key) => atRate(writesScenario(rate), rate, key));
+        return [figure(rate), `${about(kb)} KB`, about(requests), about(flushes)];
     };
-    return table(['Calls per second', 'Written per call', 'Per day', 'Per year', 'Write IOPS', 'Flushes per second'], [20, 200, 400, 1000].map(row));
+    return table(['Calls per second', 'Written per call', 'Write IOPS', 'Flushes per second'], [20, 200, 400, 1000].map(row));
 }
 
 /** The writes with a long log, relative to the table of disk(). */
 function wear({ atRate }) {
-    const relative = (rate, id) => times(atRate('writes', rate, 'kb', id) / atRate(writesScenario(rate), rate, 'kb'));
-    return table(['Calls per second', 'Long log', 'Long log with `gather_ms = 10`'], [
-        ['20', relative(20, 'old log'), '–'],
-        ...[200, 1000].map((rate) => [figure(rate), relative(rate, 'old log'), relative(rate, 'gathered')]),
-    ]);
+    const relative = (rate, id) => times(atRate('writes', rate, 'kb', id) / atRate('writes', rate, 'kb'));
+    return table(['Calls per second', 'Long log', 'Long log with `gather_ms = 10`'],
+        [200, 1000].map((rate) => [figure(rate), relative(rate, 'old log'), relative(rate, 'gathered')]));
+}
+
+/** The writes of an old ledger. Its daily job audits one day, and copies a week of state twice and a full usage store once. */
+function aged({ result, at, atRate }) {
+    function jobGb(orgs, rate) {
+        const daily = (key) => at('aged', `${HOLDFAST}, ${orgs}, 20`, key) / result('aged').settings.job_days * rate / 20;
+        return (daily('job_mb') + 2 * (STATE_DAYS - 1) * daily('state_mb') + CALLS_MB) / 1000;
+    }
+    function row(rate, orgs, name) {
+        const [kb, gb] = ['kb', 'gb_a_day'].map((key) => atRate('aged', rate, key, `${HOLDFAST}, ${orgs}`));
+        const job = jobGb(orgs, rate);
+        return [figure(rate), name, `${about(kb)} KB`, `${about(gb)} GB`, `${about(job)} GB`, `${about((gb + job) * 365 / 1000)} TB`];
+    }
+    const watched = (orgs) => about(atRate('aged', 20, 'kb', `${HOLDFAST}, ${orgs}, watched`));
+    return [
+        table(['Calls per second', 'Organisations', 'Written per call', 'Per day', 'Daily job', 'Total per year'],
+            [row(20, 'one', '1'), row(20, 'many', '1,000'), row(1000, 'many', '1,000')]),
+        ...measuredOnly([`While a dashboard is open, the leader writes ${watched('one')} KB per call for one organisation at 20 calls per second, `
+            + `and ${watched('many')} KB for 1,000.`]),
+    ].filter(Boolean).join('\n\n');
 }
 
 /** The space that a node needs at a steady load. The state keeps a call for a week. */
@@ -154,7 +174,7 @@ function space({ at }) {
     const size = (bytes) => (bytes < 1e12 ? `${about(bytes / 1e9)} GB` : `${about(bytes / 1e12)} TB`);
     const row = (rate) => {
         const [log, state] = ['log', 'state'].map((part) => at('space', HOLDFAST, part) * rate * DAY_SECONDS);
-        return [figure(rate), size(7 * state), size(log), size(365 * log)];
+        return [figure(rate), size(STATE_DAYS * state), size(log), size(365 * log)];
     };
     return table(['Calls per second', 'State', 'Log per day', 'Log per year'], [1, 10, 1000].map(row));
 }
@@ -189,5 +209,5 @@ function edges({ result, at }) {
 /** The blocks of the page, by their names. A block with the name of a scenario reads no other one. */
 export function buyersFigures(results) {
     const reader = readerOf(results);
-    return Object.fromEntries([headlines, comparison, turns, quiet, costs, sizing, disk, wear, space, overhead, ceiling, far, edges].map((block) => [block.name, block(reader)]));
+    return Object.fromEntries([headlines, comparison, turns, quiet, costs, sizing, aged, disk, wear, space, overhead, ceiling, far, edges].map((block) => [block.name, block(reader)]));
 }

@@ -17,6 +17,7 @@ import { perCall } from '../lib/writes.mjs';
 const RATE = 20; // calls a second
 const HIGH_RATE = 1000;
 const KEYS = 1000;
+const DAY_SECONDS = 86_400;
 const KB_MOST = 55;
 const REFRESH_MS = 1500; // as in edge/web/app/main.js
 const AGEING = { rate: RATE, clients: 256, timers: false };
@@ -35,23 +36,20 @@ async function reporterOf({ ledger: { cluster } }) {
     return () => cluster.ctl('usage', '--org', orgs[0].org, '--month', 'this');
 }
 
-/** @param {SimulatedNode} node @param {typeof FULL} seconds @param {boolean} withJob */
-async function measureHour(node, seconds, withJob) {
+/** @param {SimulatedNode} node @param {typeof FULL} seconds */
+async function measureHour(node, seconds) {
     await node.pass(seconds.age, AGEING);
     node.ctx.say(`${figure(seconds.age / 3600)} hours have passed`);
-    if (withJob) {
-        await node.dailyJob(); // The first job audits the whole log, which later ones do not.
-    }
     await node.pass(seconds.settling, STEADY);
     const end = node.counter.start();
     const load = await node.pass(seconds.counted, STEADY);
     const written = end(seconds.counted);
-    const job = withJob && {
-        job_mb: await node.dailyJob() / 1e6,
-        state_mb: megabytes(node, 'state/data.mdb'),
-        usage_mb: megabytes(node, 'usage/usage.sqlite'),
-    };
-    return { ...load, ...written, ...perCall(written, load.calls), ...job };
+    return { ...load, ...written, ...perCall(written, load.calls) };
+}
+
+/** The job backs up the node and audits all its calls. @param {SimulatedNode} node */
+async function measureJob(node) {
+    return { state_mb: megabytes(node, 'state/data.mdb'), usage_mb: megabytes(node, 'usage/usage.sqlite'), job_mb: await node.dailyJob() / 1e6 };
 }
 
 /**
@@ -69,9 +67,10 @@ async function measureRealTime(node, { rate, seconds, watched }) {
     }
     const [{ per_second, failed, bench }] = await Promise.all([
         node.ledger.cycles(node.population, { rate, seconds, warmup: 0, timer: false }), watched && watch()]);
+    const asked = performance.now();
     await report();
     const written = end(seconds);
-    return { per_second, failed, ...written, ...perCall(written, bench.counts['settle OK']) };
+    return { per_second, failed, report_ms: performance.now() - asked, ...written, ...perCall(written, bench.counts['settle OK']) };
 }
 
 export default {
@@ -91,8 +90,8 @@ export default {
             node: await SimulatedNode.start(ctx, { bin: release.bin, ...population }),
         }))));
         const row = async (id, name, measuring) => ({ id, name, runs: [await measuring.catch(ctx.fail)] });
-        const hours = await Promise.all(cases.map(({ id, name, node, isOurs }) =>
-            row(`${id}, ${RATE}`, `${name}, ${RATE}/s`, measureHour(node, seconds, isOurs))));
+        const hours = await Promise.all(cases.map(({ id, name, node, isOurs }) => row(`${id}, ${RATE}`, `${name}, ${RATE}/s`,
+            measureHour(node, seconds).then(async (hour) => ({ ...hour, ...isOurs && await measureJob(node) })))));
         const watched = await Promise.all(cases.map(({ id, name, node }) =>
             row(`${id}, watched, ${RATE}`, `${name}, ${RATE}/s, dashboard`, measureRealTime(node, { rate: RATE, seconds: seconds.watched, watched: true }))));
         const busy = cases.find(({ id }) => id === `${HOLDFAST}, many`);
@@ -101,12 +100,15 @@ export default {
         result.rows = [...hours, ...watched, high];
         result.about = `One node with ${figure(keys)} equally busy keys, after seven simulated hours at ${RATE} calls a second. `
             + 'The first rows count a further simulated hour, and the others run in real time. '
-            + `"Dashboard" requests a report every ${REFRESH_MS / 1000} seconds, as an open page does. The daily job is counted separately.`;
+            + `"Dashboard" requests a report every ${REFRESH_MS / 1000} seconds, as an open page does. `
+            + 'The daily job is counted separately. It audits all eight hours, and its temporary files count in full.';
+        result.settings.job_days = (seconds.age + seconds.settling + seconds.counted) / DAY_SECONDS;
         result.columns = [
             { key: 'per_second', head: 'calls/s' },
             { key: 'kb', head: 'KB a call', digits: 1 },
             { key: 'call_flushes', head: 'flushes a call', digits: 2 },
             { key: 'gb_a_day', head: 'GB a day' },
+            { key: 'report_ms', head: 'last report, ms' },
             { key: 'job_mb', head: 'daily job, MB' },
             { key: 'state_mb', head: 'state, MB' },
             { key: 'usage_mb', head: 'usage store, MB' },

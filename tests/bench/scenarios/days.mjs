@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whether a node's memory levels off over days. Its timers run in simulated time, so it takes every checkpoint,
-// drain and hourly cleanup of those days. A small record cache is full within the first hours.
+// drain and hourly cleanup of those days. At this rate, the record cache, the cache of log entries (64 MiB) and that of
+// the usage store (32 MiB) are full after one day.
 import { readdirSync } from 'node:fs';
 import { memory } from '../lib/machine.mjs';
 import { judge, noteRuns, series } from '../lib/pairs.mjs';
 import { SimulatedNode } from '../lib/simulated.mjs';
 import { figure } from '../lib/table.mjs';
 
-const PACE = { rate: 2, clients: 4, timers: true, stepMs: 1000 };
+const PACE = { rate: 4, clients: 8, timers: true, stepMs: 4000 };
 const ORGS = 20;
 const CACHE_RECORDS = 20_000;
 const PERIODS = 8;

@@ -49,7 +49,7 @@ async function oldLogRows(ctx, ledger) {
     } else {
         await ledger.fill(OLD_CALLS, { clients: 1024, seconds: ctx.seconds * LONGER, drain: true });
     }
-    const usual = await rows('old log', 'old log', ctx.quick ? [] : [20, 200, RATE]);
+    const usual = await rows('old log', 'old log', ctx.quick ? [] : [200, RATE]);
     ledger.configure('\n[raft]\ngather_ms = 10\n');
     return [...usual, ...await rows('gathered', 'old log, `gather_ms = 10`', ctx.quick ? [200] : [200, RATE])];
 }
