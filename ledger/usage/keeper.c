@@ -124,7 +124,7 @@ static bool wait_for_work(struct usage_keeper *k, bool *due)
     thread_lock(&k->thread);
     while (!*due && !k->called && k->done == k->asked && !k->thread.stopping)
         thread_wait(&k->thread);
-    const bool go_on = !k->thread.stopping;
+    const bool go_on = k->called || !k->thread.stopping; /* The last drain is not skipped. */
     *due |= k->called;
     k->called = false;
     thread_unlock(&k->thread);
