@@ -11,7 +11,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { LEDGER_WAIT_MS = 10000 };
+enum {
+    LEDGER_WAIT_MS = 10000,
+    BUSY_RETRIES = 2, /* of a query for which the usage store was too late */
+};
 
 static void begin_attempt(struct admin_call *c)
 {
@@ -295,11 +298,24 @@ static bool send_query(struct admin_call *c)
            ledger_client_query(ledger, &c->query, false, LEDGER_WAIT_MS, on_rows, c) >= 0;
 }
 
+/* A node stores its latest calls before it answers, which can take longer than one query may wait.
+ * A task that takes failures has its own retries. */
+static bool retry_if_busy(struct admin_call *c, const struct ledger_answer *a)
+{
+    if (a->answer == NULL || a->answer->code != PROTO_USAGE_BUSY || c->task.takes_failures ||
+        c->busy_retries == BUSY_RETRIES)
+        return false;
+    c->busy_retries++;
+    return send_query(c);
+}
+
 /* The party's next query has its turn. After a time-out all its waiting queries fail, too. Else
  * their time-outs would add up. */
 static void on_rows(void *arg, const struct ledger_answer *a)
 {
     struct admin_call *c = arg;
+    if (retry_if_busy(c, a))
+        return;
     struct edge_admin *port = c->port;
     const struct admin_party party = c->party;
     const bool late = a->answer == NULL || a->answer->code == PROTO_USAGE_BUSY;

@@ -46,6 +46,7 @@ struct admin_call {
     struct proto_command command; /* its head has credential, id and address of any call */
     uint8_t ip[PROTO_IP_MAX];
     struct proto_query query; /* the last one */
+    unsigned busy_retries;    /* over all queries of the call */
     admin_step *then;
     void (*if_allowed)(struct admin_call *c); /* for edit_token.h */
     bool opened;                   /* org_open was sent */

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import test from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
+import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
 import { Load } from './lib/load.mjs';
@@ -160,6 +161,18 @@ test('the usage store is written every five minutes or for a report, and loses n
     const { applied_index: applied } = await status();
     await clock.pass(5 * MINUTE_MS);
     await until('the periodic drain', () => storedEntry() >= applied);
+});
+
+test('a report through the edge outlasts a drain that is longer than the deadline of a query', async (t) => {
+    const shim = new Shim(temporary(t), 'disk');
+    const { cluster, acme, charge } = await start(t, { launch: () => ({ env: shim.env }), initArgs: ['--web-port', '0'] },
+        '\n[limits]\ncheckpoint_ms = 3600000\n');
+    const { admin_token: token } = await acme.ctl('token', 'create', '--label', 'reports', '--role', 'admin');
+    await charge();
+    shim.flushSlower(550_000); // A drain flushes a file of facts, its directory and the store.
+    const { usage } = await new Admin(cluster.made.web).bearer(token).ok('usage');
+    shim.mend();
+    assert.equal(usage[0].cost_nanos, 3 * PRICE);
 });
 
 test('F40_a_full_disk_leaves_no_gap_at_first', async (t) => {
