@@ -63,15 +63,19 @@ static int probe_state(const char *dir, struct store_why *why)
     return rv < 0 ? rv : 0;
 }
 
-static int probe(const char *dir, void *unused, struct store_why *why)
+static int probe_vote(const char *dir, void *unused, struct store_why *why)
 {
-    char path[PATH_MAX];
     struct node_identity id;
     struct node_vote vote;
     (void)unused;
-    int rv = vote_store_peek(files_path(dir, "vote", path), &id, &vote, why);
-    if (rv == 0)
-        rv = probe_log(files_path(dir, "log", path), why);
+    return vote_store_peek(dir, &id, &vote, why);
+}
+
+static int probe_log_and_state(const char *dir, void *unused, struct store_why *why)
+{
+    char path[PATH_MAX];
+    (void)unused;
+    int rv = probe_log(files_path(dir, "log", path), why);
     if (rv == 0)
         rv = probe_state(files_path(dir, "state", path), why);
     return rv;
@@ -133,7 +137,15 @@ int data_dir_apart(const char *dir, data_dir_job *job, void *ctx, struct store_w
     return o.rv;
 }
 
+/* The vote has its own process, because only its damage needs the operator. */
 int data_dir_probe(const char *dir, struct store_why *why)
 {
-    return data_dir_apart(dir, probe, NULL, why);
+    char path[PATH_MAX];
+    struct store_why cause;
+    const int rv = data_dir_apart(files_path(dir, "vote", path), probe_vote, NULL, &cause);
+    if (rv == -EUCLEAN)
+        return store_why_set(why, rv, "%s; re-seed this node", cause.text);
+    if (rv)
+        return store_why_set(why, rv, "%s", cause.text);
+    return data_dir_apart(dir, probe_log_and_state, NULL, why);
 }

@@ -254,13 +254,10 @@ static int peek_once(const char *dir, struct node_identity *id, struct node_vote
 int vote_store_peek(const char *dir, struct node_identity *id, struct node_vote *vote,
                     struct store_why *why)
 {
-    struct store_why cause;
-    int rv = peek_once(dir, id, vote, &cause);
-    if (rv == -EUCLEAN)
-        rv = peek_once(dir, id, vote, &cause);
-    if (rv == 0)
-        return 0;
-    return store_why_set(why, rv, "%s%s", cause.text, rv == -EUCLEAN ? "; re-seed this node" : "");
+    const int rv = peek_once(dir, id, vote, why);
+    if (rv != -EUCLEAN)
+        return rv;
+    return peek_once(dir, id, vote, why);
 }
 
 int vote_store_mark_migrated(struct vote_store *s, struct store_why *why)

@@ -176,6 +176,7 @@ test('F43_F44_damaged_files_are_refused_with_their_reason', async (t) => {
             assert.equal(started.status, 3, story);
             const cause = /"cause":"([^"]*)"/.exec(said)?.[1] ?? '';
             assert.match(cause, /damaged|empty|cut|not a whole|parts of different/, story);
+            assert.match(cause, /vote.*re-seed this node/, story);
             t.diagnostic(`${file.slice(dir.length + 1)} ${name}: ${cause.replaceAll(dir, '')}`);
         }
     }

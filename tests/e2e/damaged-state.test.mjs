@@ -120,6 +120,9 @@ test('a single node makes a damaged state again, and keeps every charge', async 
             const advice = /state is missing.*without losing a charge, run 'holdfast-ledger rebuild/;
             await assert.rejects(cluster.startNode(1), advice);
             assert.match((await cluster.ledger('backup', 1, '--to', join(cluster.dir, 'copy'))).stderr, advice);
+            const { status, json } = await cluster.replay(1);
+            assert.equal(status, 2);
+            assert.match(JSON.stringify(json), advice);
             assert.equal((await cluster.ledger('rebuild', 1)).status, 0);
         });
         assert.deepEqual(await books(), SOUND);

@@ -3,6 +3,7 @@
 
 #include "ledger/copy/format.h"
 #include "ledger/store/archive_history.h"
+#include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
 #include "tools/replay/backup.h"
 
@@ -37,6 +38,15 @@ static int check_file(const char *dir, const char *part, struct replay_verdict *
     if (memcmp(head + 16, mark, 4) != 0 && memcmp(head + 16, swapped, 4) != 0)
         return replay_fail(v, REPLAY_UNUSABLE, 0, "%s is not a file of a ledger", path);
     return 0;
+}
+
+static int check_state(const char *dir, struct replay_verdict *v)
+{
+    char path[PATH_MAX];
+    if (access(files_path(dir, "state/data.mdb", path), F_OK) != 0 && errno == ENOENT)
+        return replay_fail(v, REPLAY_UNUSABLE, 0,
+                           "%s/state is missing or empty. " DATA_DIR_REBUILD_ADVICE, dir);
+    return check_file(dir, "state", v);
 }
 
 /* From here on, a running node does not trim its log. */
@@ -275,7 +285,7 @@ static int open_node(struct replay_source *s, const struct replay_options *o,
     if (rv == 0)
         rv = check_log(s, o->dir, v);
     if (rv == 0)
-        rv = check_file(o->dir, "state", v);
+        rv = check_state(o->dir, v);
     if (rv == 0)
         rv = read_vote(s, o->dir, v);
     if (rv == 0)
