@@ -24,7 +24,7 @@ const FRAME_HEAD = 32;
 
 // The flushes in which the power fails. tears: a file that has several unflushed sectors then.
 // cuts: a file that has at least one, which is all that a small frame changes.
-// elect: only an election makes that flush.
+// elect: only an election makes that flush. report: only a report makes it soon.
 const FLUSHES = [
     { pattern: 'sync */log/AHEAD', cuts: /^log\/AHEAD$/ },
     { pattern: 'sync */log/*[0-9]/data.mdb', tears: /^log\/\d+\/data\.mdb$/ },
@@ -34,6 +34,7 @@ const FLUSHES = [
     { pattern: 'sync */state/data.mdb', tears: /^state\/data\.mdb$/ },
     { pattern: 'write */state/data.mdb' },
     { pattern: 'sync */usage/*' },
+    { pattern: 'sync */usage/usage.sqlite-wal', cuts: /^usage\/usage\.sqlite-wal$/, report: true },
     { pattern: 'sync */log' }, // the name of a new segment
 ].filter((flush) => NODES.length > 1 || !flush.elect);
 
@@ -66,19 +67,26 @@ async function acknowledgeMore({ cluster, load }) {
     });
 }
 
+const hasDied = (cluster) => [...cluster.nodes.values()].some((node) => node.exit);
+
 /** Kills the leader, unless a node has already died in an election that came by itself. */
 async function causeElection(cluster) {
-    const hasDied = () => [...cluster.nodes.values()].some((node) => node.exit);
-    const leader = await until('a leader', async () => hasDied() || (await cluster.ctl('status')).leader);
-    if (!hasDied()) {
+    const leader = await until('a leader', async () => hasDied(cluster) || (await cluster.ctl('status')).leader);
+    if (!hasDied(cluster)) {
         await cluster.killNode(leader);
     }
 }
 
-async function dieInFlush({ cluster, power }, { pattern, elect }) {
+async function dieInFlush({ cluster, power, tenant }, { pattern, elect, report }) {
     power.failIn(pattern);
     if (elect) {
         await causeElection(cluster);
+    }
+    if (report) {
+        await until('a report that writes the store', async () => {
+            await tenant.tryCtl('usage', '--timeout', '1');
+            return hasDied(cluster);
+        });
     }
     const deaths = [...cluster.nodes.values()].map(async (node) => ({ node, exit: await node.exited }));
     const { node, exit } = await within(`a flush "${pattern}"`, Promise.race(deaths), FILL_SEGMENT_MS);
@@ -99,6 +107,7 @@ async function checkDisks({ cluster, load }, before) {
             replay = await cluster.replay(n); // A log that is behind must still be intact.
         }
         assert.equal(replay.status, 0, `node ${n} is damaged: ${replay.stdout}${replay.stderr}`);
+        assert.notEqual(replay.json.reports.result, 'differ', `the reports of node ${n}: ${replay.stdout}`);
         assert.ok(replay.json.applied.index >= before[n - 1].checkpoint_index, `node ${n} has lost a checkpoint`);
     }
 }
