@@ -110,6 +110,18 @@ test('F115_an_org_file_has_defaults_and_a_teams_budget_for_each_name', async () 
     await assert.rejects(apply([{ ...others[2], default: true }]), /default is only for the scope customer/);
 });
 
+test('F115_apply_counts_no_spending_of_a_team_in_the_default_that_its_budget_replaces', async () => {
+    const { org, keys, show } = await makeOrg('ordered');
+    await Promise.all([served(org, keys.chat, 'ann', 3), served(org, keys.search, 'ann', 1)]);
+    await reported(org, 4);
+    const file = `${cluster.dir}/ordered.json`, each = { scope: 'customer', subject: '*', default: true };
+    writeFileSync(file, JSON.stringify({ version: 2, budgets: [{ name: 'free', ...each, limit: '0.15' }, { name: 'chat', ...each, team: 'chat', limit: '1' }] }));
+    await org.ctl('apply', file);
+    assert.deepEqual([(await show('free', 'ann')).spent, (await show('chat', 'ann')).spent], ['0.06', '0.18']);
+    assert.equal(await served(org, keys.search, 'ann'), 1);
+    assert.deepEqual((await org.ctl('apply', file)).changes, []);
+});
+
 test('F115_old_programs_keep_their_columns_and_change_no_default', async (t) => {
     const { org, put } = await makeOrg('old');
     const plain = (await put('*', '1')).budget, marked = (await put('*', '2', '--default', 'yes')).budget;

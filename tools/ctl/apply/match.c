@@ -331,6 +331,25 @@ static void complete_budgets(struct apply *a)
     }
 }
 
+/* The count of an org's default leaves out the teams whose budgets replace it, so those must exist
+ * by then. */
+static void count_org_defaults_last(struct apply *a)
+{
+    struct org_record *last = a->wanted.last[ORG_BUDGET];
+    struct org_record **link = &a->wanted.first[ORG_BUDGET];
+    while (a->of_teams && *link != last) {
+        struct org_record *r = *link;
+        if (!r->needs_count || r->team || !admin_is_true(r->values, "default")) {
+            link = &r->next;
+            continue;
+        }
+        *link = r->next;
+        r->next = NULL;
+        a->wanted.last[ORG_BUDGET]->next = r;
+        a->wanted.last[ORG_BUDGET] = r;
+    }
+}
+
 static void find_leftovers(struct apply *a)
 {
     const struct org_records *const sides[] = {&a->live, &a->wanted};
@@ -386,6 +405,7 @@ int apply_match(struct apply *a)
                 return rv;
         }
     complete_budgets(a);
+    count_org_defaults_last(a);
     find_leftovers(a);
     struct apply_change **end = &a->changes;
     for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++) {

@@ -107,7 +107,7 @@ int apply_check_names(struct apply *a)
 
 /* ---- the advice ---- */
 
-/* The ledger numbers new budgets in the order of the file. */
+/* The ledger numbers new budgets in the order of a->wanted. */
 static uint32_t budget_number(struct apply *a, const struct org_record *budget)
 {
     uint32_t next = a->last_budget + 1;

@@ -60,7 +60,7 @@ struct org_record {
     uint32_t number;       /* 0 until the ledger has the record. */
 
     struct org_record *subject; /* The team, key or member that the record is for, or NULL. */
-    struct org_record *team;    /* The team of a key, member or default for members, or NULL. */
+    struct org_record *team;    /* The team of a key, member or `*` budget, or NULL. */
     struct org_record *peer;    /* The same record on the other side, or NULL. */
     struct org_record *sibling; /* The next budget or limit of the same subject, on either side. */
     struct org_record *next_of_team; /* The next budget that has a team. */
