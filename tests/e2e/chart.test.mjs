@@ -56,22 +56,6 @@ test('the chart sets hold_wait_max_ms in a new installation, and an upgrade keep
     }
 });
 
-test('the chart sets read_client_ids only if it sees that the installation is new or has that setting', { skip: noHelm }, async () => {
-    const linesOf = (objects) => find(objects, 'ConfigMap', 'hf-edge').data['edge.conf'].match(/^read_client_ids.*/gm);
-    const line = 'read_client_ids = true';
-    assert.equal(linesOf(await render()), null);
-    assert.deepEqual(linesOf(await render({ edge: { settings: { read_client_ids: true } } })), [line]);
-
-    // A copy of the chart gets what `lookup` returns in a cluster.
-    const copy = join(place, 'in-cluster');
-    cpSync(join(root, CHART), copy, { recursive: true });
-    const files = readFileSync(join(copy, 'templates/_files.tpl'), 'utf8').replace('lookup "v1" "ConfigMap" .Release.Namespace ""', 'dict "items" list');
-    for (const [installed, expected] of [['', [line]], ['[edge]', null], [line, [line]]]) {
-        writeFileSync(join(copy, 'templates/_files.tpl'), files.replace(/(?<=\$installed := )lookup .*(?= }})/, JSON.stringify(installed)));
-        assert.deepEqual(linesOf(await template(copy)), expected, installed);
-    }
-});
-
 test('helm template gives all pods the security context and their affinity', { skip: noHelm }, async () => {
     const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [] } };
     const pods = podsOf(await render({

@@ -103,6 +103,7 @@ test('setup --restore makes a working installation from a backup alone', async (
     await t.test('it lists the losses, and writes nothing without consent', async () => {
         const said = await refuses(fresh, restore, /add --yes.*first copy the lost machine's configuration/);
         assert.match(said, /operator token[^]*invitations[^]*providers[^]*members \(1\)[^]*cannot notice or retire the old machines/);
+        assert.match(said, /read_client_ids/);
         await refuses(fresh, [...restore, '--yes', '--budget', '5'], /budgets from the backup/);
         await refuses(fresh, ['--restore', 'backup', '--yes'], /MANIFEST|no backup/);
         const { shown } = await onTerminal('holdfastctl', ['setup', '--dir', fresh.dir, ...restore],
@@ -168,6 +169,7 @@ test('setup --restore keeps every charge if only the configuration is lost', asy
     const restored = await machine.trySetup(['--json', '--restore', 'last', '--yes', ...FREE_PORTS], { https_proxy: 'http://127.0.0.1:9' }, true);
     assert.match(restored.stdout, /The edge ignores \$https_proxy/, "the backup's release may not know [outbound]");
     assert.match(readFileSync(machine.file('edge.conf'), 'utf8'), /^hold_wait_max_ms = 240000$/m);
+    assert.doesNotMatch(readFileSync(machine.file('edge.conf'), 'utf8'), /read_client_ids/, 'the installation may never have had it');
     machine.stands = restored.json;
     await machine.run();
     await charged(machine, 1);

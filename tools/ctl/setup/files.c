@@ -19,21 +19,20 @@ static void print_web_url(FILE *f, const struct setup *s)
 }
 
 /* A restored cluster keeps the level of its backup, and may yet roll back to that level's release. */
-static bool may_write_new_settings(const struct setup *s)
+static bool may_write_long_wait(const struct setup *s)
 {
-    enum {
-        SETTINGS_LEVEL = 20
-    }; /* Earlier releases reject hold_wait_max_ms and read_client_ids. */
+    enum { LONG_WAIT_LEVEL = 20 }; /* Releases before this level reject hold_wait_max_ms. */
     yyjson_mut_val *level = yyjson_mut_obj_get(setup_backup(s), "level");
-    return level == NULL || yyjson_mut_get_uint(level) >= SETTINGS_LEVEL;
+    return level == NULL || yyjson_mut_get_uint(level) >= LONG_WAIT_LEVEL;
 }
 
 static void print_edge(FILE *f, const struct setup *s)
 {
     struct init_plan plan = s->plan;
     plan.waits_for_holds = true;
-    plan.waits_long = may_write_new_settings(s);
-    plan.reads_client_ids = may_write_new_settings(s);
+    plan.waits_long = may_write_long_wait(s);
+    /* A restored installation may never have had this setting, which can make budgets refuse. */
+    plan.reads_client_ids = setup_backup(s) == NULL;
     plan.shares_providers = true;
     init_text_edge_head(f, &plan, 1, s->place.system ? PLACE_SYSTEM_STATE : "data/edge");
     print_web_url(f, s);

@@ -61,11 +61,6 @@ edge.conf: |
   {{- if and (not (hasKey ($edge.settings | default dict) "drain_delay_ms")) (or (not $installed) (contains "drain_delay_ms" $installed)) }}
   drain_delay_ms = 5000
   {{- end }}
-  {{- /* This setting can make a budget refuse more calls. `helm template` cannot tell whether the installation is new. */}}
-  {{- $isNew := and (not $installed) (lookup "v1" "ConfigMap" .Release.Namespace "") }}
-  {{- if and (not (hasKey ($edge.settings | default dict) "read_client_ids")) (or $isNew (contains "read_client_ids = true" $installed)) }}
-  read_client_ids = true
-  {{- end }}
   {{- if $edge.sharedProviders }}
   providers_key = ../secret/providers.key
   {{- end }}
