@@ -44,6 +44,7 @@ test('every_scenario_of_the_benchmark_runs', async (t) => {
     await run(bench, ['--quick', '--report', '--into', docs], { env });
     const [buyers, tables] = read();
     assert.match(buyers, /^\| 20 \| [\d.,]+ KB \|/m);
+    assert.match(buyers, /^\| 20 \| 1,000 \| [\d.,]+ KB \| [\d.,]+ GB \| [\d.,]+ GB \|/m);
     assert.match(buyers, /^A round trip of 40 ms to the leader adds -?\d+ ms/m);
     assert.match(buyers, /Without calls,.*\n.*With one call a second,.* [\d.]+ GB a day/);
     assert.match(buyers, /An idle edge.* -?[\d.]+ ms.*\n.*A cold edge.* 20 calls .* [\d.,]+ ms/);

@@ -151,13 +151,14 @@ function wear({ atRate }) {
 
 /** The writes of an old ledger. Its daily job audits one day, and copies a week of state twice and a full usage store once. */
 function aged({ result, at, atRate }) {
-    function jobGb(orgs, rate) {
-        const daily = (key) => at('aged', `${HOLDFAST}, ${orgs}, 20`, key) / result('aged').settings.job_days * rate / 20;
-        return (daily('job_mb') + 2 * (STATE_DAYS - 1) * daily('state_mb') + CALLS_MB) / 1000;
+    function jobMbAt20(orgs) {
+        const daily = (key) => at('aged', `${HOLDFAST}, ${orgs}, 20`, key) / result('aged').settings.job_days;
+        return daily('job_mb') + 2 * (STATE_DAYS - 1) * daily('state_mb');
     }
     function row(rate, orgs, name) {
         const [kb, gb] = ['kb', 'gb_a_day'].map((key) => atRate('aged', rate, key, `${HOLDFAST}, ${orgs}`));
-        const job = jobGb(orgs, rate);
+        const furtherMb = (rate / 20 - 1) * jobMbAt20('one'); // Further calls add no sums of organisations.
+        const job = (jobMbAt20(orgs) + furtherMb + CALLS_MB) / 1000;
         return [figure(rate), name, `${about(kb)} KB`, `${about(gb)} GB`, `${about(job)} GB`, `${about((gb + job) * 365 / 1000)} TB`];
     }
     const watched = (orgs) => about(atRate('aged', 20, 'kb', `${HOLDFAST}, ${orgs}, watched`));

@@ -9,7 +9,7 @@ import { SimulatedNode } from '../lib/simulated.mjs';
 import { figure } from '../lib/table.mjs';
 
 const PACE = { rate: 4, clients: 8, timers: true, stepMs: 4000 };
-const ORGS = 20;
+const ORGS = 100;
 const CACHE_RECORDS = 20_000;
 const PERIODS = 8;
 const PERIOD_HOURS = 6;
