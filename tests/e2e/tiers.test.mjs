@@ -58,6 +58,8 @@ test('F115_a_paying_customer_gets_more_than_the_default_and_each_product_has_its
     assert.match(ofChat.notice, /for this team's customers it replaces the default/);
     assert.deepEqual([await served(org, keys.chat, 'bo'), await served(org, keys.search, 'bo'), await served(org, keys.chat, 'vip')], [3, 1, 0]);
     assert.match(await screenOf(org, 'budget list'), /each customer of chat/);
+    assert.match((await put('cy', '5', '--window', 'daily')).notice, new RegExp(`it replaces the default of the team 'chat', budget ${ofChat.budget} `));
+    assert.match((await put('di', '5', '--mode', 'alert_only')).notice, /still limits each customer of the team 'chat' to \$0.20/);
 });
 
 test('F115_budget_put_warns_of_a_budget_for_each_name_that_still_binds', async () => {

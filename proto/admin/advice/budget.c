@@ -141,6 +141,19 @@ static bool caps(const struct proto_budget_row *each, const struct proto_budget_
            (each->models.n == 0 || (b->models.n > 0 && has_patterns_of(each, b)));
 }
 
+struct of_team {
+    char text[sizeof " of the team ''" + PROTO_NAME_MAX];
+};
+
+/* Empty for a budget that applies to the keys of all teams. */
+static struct of_team of_team(const struct proto_budget_row *b)
+{
+    struct of_team of = {""};
+    if (b->team != 0)
+        (void)snprintf(of.text, sizeof of.text, " of the team '%.*s'", ADVICE_STR(b->team_name));
+    return of;
+}
+
 static void tell_capped(struct admin_advice *a, const struct proto_budget_row *each)
 {
     char remedy[sizeof "to let this budget replace it: 'budget put --budget 4294967295 "
@@ -153,9 +166,9 @@ static void tell_capped(struct admin_advice *a, const struct proto_budget_row *e
         why = "a budget that only alerts does not replace it";
     else if (!is_alike(a, each))
         why = "only a budget for the same models can replace it";
-    advice_say(a, a->out, "budget %u still limits each %s to $%s (%s); %s", (unsigned)each->budget,
-               proto_scope_name(each->scope), proto_dollars(each->limit).text,
-               proto_window_name(each->window), why);
+    advice_say(a, a->out, "budget %u still limits each %s%s to $%s (%s); %s",
+               (unsigned)each->budget, proto_scope_name(each->scope), of_team(each).text,
+               proto_dollars(each->limit).text, proto_window_name(each->window), why);
 }
 
 /* b is a budget of the same named scope. */
@@ -186,8 +199,9 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
         advice_say(a, a->out, "for this team's %ss it replaces the default, budget %u (%s)", scope,
                    (unsigned)b->budget, proto_window_name(b->window));
     else if (replaces(a, put, b))
-        advice_say(a, a->out, "for this %s it replaces the default, budget %u (%s)", scope,
-                   (unsigned)b->budget, proto_window_name(b->window));
+        advice_say(a, a->out, "for this %s it replaces the default%s, budget %u (%s)", scope,
+                   proto_scope_is_named(b->scope) ? of_team(b).text : "", (unsigned)b->budget,
+                   proto_window_name(b->window));
     return true;
 }
 
