@@ -245,3 +245,16 @@ test('F115_a_paid_customer_gets_more_than_the_free_tier_once_that_is_a_default',
     await submit('Cancel');
     assert.deepEqual(await statuses(shared, 'vip'), [200, 402, 402]);
 });
+
+test('refused customers do not push a refused member off the Overview, and a team default names its team', async () => {
+    const names = () => card('Who is refused').locator('.name').allTextContents();
+    await deleteBudgets();
+    await acme.budget('customer', '*', '0.10', '--team', 'product');
+    await acme.budget('member', '*', '0.10');
+    for (const [key, customer] of [[shared, 'c1'], [shared, 'c2'], [shared, 'c3'], [personal]]) {
+        assert.deepEqual([(await call(key, customer)).status, (await call(key, customer)).status], [200, 402]);
+    }
+    await be(admin, 'overview');
+    await card('Who is refused').getByText('1 member and 3 customers').waitFor();
+    assert.deepEqual(await names(), [ann.email, 'Customer c1 of product', 'Customer c2 of product']);
+});

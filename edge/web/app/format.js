@@ -53,14 +53,15 @@ export const SCOPES = {
 };
 
 /** Whom a budget, limit or guardrail is for: "Team Research", "Each customer". */
-export function whose({ scope, name, email, team_name: team = '' }) {
+export function whose({ scope, name, email, selector = '', team_name: team = '' }) {
     if (scope === 'org') {
         return SCOPES.org;
     }
+    const ofTeam = team ? ` of ${team}` : '';
     if (name === '*') {
-        return `Each ${SCOPES[scope].toLowerCase()}${team ? ` of ${team}` : ''}`;
+        return `Each ${SCOPES[scope].toLowerCase()}${ofTeam}`;
     }
-    return `${SCOPES[scope]} ${email || name}`;
+    return `${SCOPES[scope]} ${email || name}${selector === '*' && scope !== 'member' ? ofTeam : ''}`;
 }
 
 /** A name for a command line, if no shell can misread it; else the number or id. */

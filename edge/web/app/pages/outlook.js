@@ -111,8 +111,8 @@ function calmCard(budgets, calm) {
     return card({ ...noRiskText(budgets), action }, h('ul.list', shown.map((budget) => h('li', h('div.name', budgetName(budget)), briefMeter(budget)))));
 }
 
-/** A budget that stops more people comes earlier. @param {Budget} budget */
-const reach = ({ scope }) => ['team', 'org'].indexOf(scope ?? '');
+/** A budget that stops more people comes earlier. Names come last: a free tier always refuses some. @param {Budget} budget */
+const reach = ({ scope, selector }) => (selector === '*' && scope !== 'member' ? -2 : ['team', 'org'].indexOf(scope ?? ''));
 
 /**
  * @param {Budget[]} budgets @param {Budget[]} names the counters at risk under budgets for each name
