@@ -297,6 +297,7 @@ static int execute_part(const struct attempt *t, struct replayer *r, const struc
                         struct store_why *why)
 {
     struct log_store *log = NULL;
+    struct store_why ignored;
     if (p->is_kept)
         crash_mark_begin("log");
     int rv = log_store_open(&log, t->dir, LOG_STORE_COPY, &p->config, why);
@@ -304,7 +305,7 @@ static int execute_part(const struct attempt *t, struct replayer *r, const struc
         rv = execute(t, r, log, p->range.last, why);
     log_store_close(log);
     if (rv == -EUCLEAN && p->is_kept)
-        log_kept_recheck(t->dir, p->range.first);
+        (void)log_kept_check(t->dir, p->range.first, &ignored);
     crash_mark_end();
     return rv;
 }
@@ -403,6 +404,25 @@ static bool has_work(const struct attempt *t)
            access(path_of(t, t->parts.names->work, path), F_OK) == 0;
 }
 
+/* Sets the damaged ones among the kept segments aside, and divides the entries anew. */
+static int check_kept(struct attempt *t, struct store_why *why)
+{
+    for (const struct history_part *p = t->parts.part; p < t->parts.part + t->parts.n; p++) {
+        if (!p->is_kept)
+            continue;
+        int rv = report(t, "copy", 0, t->end, why);
+        crash_mark_begin("log");
+        if (rv == 0)
+            rv = log_kept_check(t->dir, p->range.first, why);
+        crash_mark_end();
+        if (rv)
+            return rv;
+    }
+    t->facts.trusts_kept = true;
+    history_parts_close(&t->parts);
+    return history_parts_open(&t->parts, t->config, t->end, why);
+}
+
 static int fetch(struct attempt *t, struct store_why *why)
 {
     int rv = history_parts_open(&t->parts, t->config, t->end, why);
@@ -412,6 +432,10 @@ static int fetch(struct attempt *t, struct store_why *why)
     t->facts.lacking = has_work(t);
     if (!t->facts.lacking)
         return check_complete(t, why);
+    if (t->config->adopts_kept && !t->config->trusts_kept)
+        rv = check_kept(t, why);
+    if (rv)
+        return rv;
     rv = extend_log(t, why);
     const struct copied copied = look_at_copies(t);
     if (rv == 0) {
@@ -434,6 +458,7 @@ int history_fetch(const struct history_config *config, struct history_facts *out
     const uint64_t first = log_store_first(config->log);
     struct attempt t = {.config = config, .end = first > 0 ? first - 1 : config->applied.index};
     (void)path_of(&t, "log", t.dir);
+    t.facts.trusts_kept = config->trusts_kept;
     const int rv = t.end > 0 ? fetch(&t, why) : 0;
     history_parts_close(&t.parts);
     history_sources_close(&t.sources);

@@ -40,6 +40,7 @@ struct history_config {
     const char *backup; /* These two directories come before the other nodes; NULL: none. */
     const char *archive;
     bool adopts_kept;       /* Kept segments join the log, and are not copied. */
+    bool trusts_kept;       /* An earlier attempt has read them, so this one need not. */
     bool once;              /* One move is enough, because the node trims its log. */
     uint64_t segment_bytes; /* 0: the default */
     uint64_t keep_bytes;    /* Only the newest segments with so many bytes are kept; 0: all. */
@@ -50,8 +51,9 @@ struct history_config {
 };
 
 struct history_facts {
-    bool lacking;   /* Entries that the log lacked were found. */
-    bool discarded; /* The copy was given up, so the next attempt begins anew. */
+    bool lacking;     /* Entries that the log lacked were found. */
+    bool discarded;   /* The copy was given up, so the next attempt begins anew. */
+    bool trusts_kept; /* for the next attempt */
 };
 
 /* Makes one attempt, and always sets *out. 0: the log begins no later than that of any other node,

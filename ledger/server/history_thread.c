@@ -168,6 +168,7 @@ static void begin_attempt(struct history_thread *h, const struct node *n)
                                                 .yield_bytes = bound + bound / 2,
                                                 .cache_records = c->cache_records / CACHE_SHARE};
     core_machine_position(n->machine, &h->attempt.config.applied);
+    h->attempt.config.trusts_kept = h->pending && h->attempt.facts.trusts_kept;
     choose_sources(&h->attempt.config, &n->view, h->discards);
     if (h->discards > 0)
         h->attempt.turn++;

@@ -67,21 +67,23 @@ static int find_names(const char *dir, const char *start, struct names *out, str
 }
 
 /* A failure leaves the old name. No segment is replaced, because its directory is not empty. */
-static void change_prefix(const char *dir, const struct name *name, const char *prefix)
+static bool change_prefix(const char *dir, const struct name *name, const char *prefix)
 {
     char from[PATH_MAX], to[PATH_MAX];
     struct store_why ignored;
     (void)snprintf(from, sizeof from, "%s/%s%020" PRIu64, dir, name->prefix, name->first);
     (void)snprintf(to, sizeof to, "%s/%s%020" PRIu64, dir, prefix, name->first);
-    if (rename(from, to) == 0)
-        (void)!files_sync_dir(dir, &ignored);
+    if (rename(from, to) != 0)
+        return false;
+    (void)!files_sync_dir(dir, &ignored);
+    return true;
 }
 
-static void set_aside(const char *dir, const struct name *name)
+static bool set_aside(const char *dir, const struct name *name)
 {
     char prefix[LOG_PREFIX_BYTES];
     (void)snprintf(prefix, sizeof prefix, LOG_CUT_PREFIX "%" PRId64 "-", base_wall_us());
-    change_prefix(dir, name, prefix);
+    return change_prefix(dir, name, prefix);
 }
 
 /* Returns the first entry of these segments, or UINT64_MAX if there are none. */
@@ -128,6 +130,16 @@ int log_kept_open(struct log_store **out, const char *dir, uint64_t first, struc
     return open_segment(out, dir, LOG_KEPT_PREFIX, first, why);
 }
 
+/* `ctx` is the segment's name. */
+static int check_opens(const char *dir, void *ctx, struct store_why *why)
+{
+    const struct name *name = ctx;
+    struct log_store *log = NULL;
+    const int rv = open_segment(&log, dir, name->prefix, name->first, why);
+    log_store_close(log);
+    return rv;
+}
+
 /* Reads all that a node would read in this segment. `ctx` is its name. */
 static int check_segment(const char *dir, void *ctx, struct store_why *why)
 {
@@ -146,12 +158,13 @@ static int check_segment(const char *dir, void *ctx, struct store_why *why)
     return rv;
 }
 
-void log_kept_recheck(const char *dir, uint64_t first)
+int log_kept_check(const char *dir, uint64_t first, struct store_why *why)
 {
     struct name name = {.prefix = LOG_KEPT_PREFIX, .first = first};
-    struct store_why ignored;
-    if (check_segment(dir, &name, &ignored) == -EUCLEAN)
-        set_aside(dir, &name);
+    const int rv = check_segment(dir, &name, why);
+    if (rv == -EUCLEAN && set_aside(dir, &name))
+        return 0;
+    return rv;
 }
 
 /* ---- after a cut ---- */
@@ -175,10 +188,9 @@ uint64_t log_kept_cut_start(const char *data)
         oldest_entry(files_path(data, "log", dir), LOG_CUT_PREFIX, last_repair_us(data));
     if (noted != 0 && noted < first)
         first = noted;
-    if (first == UINT64_MAX)
-        return 0;
     const uint64_t kept = oldest_entry(dir, LOG_KEPT_PREFIX, 0);
-    return MIN(first, kept);
+    first = MIN(first, kept);
+    return first == UINT64_MAX ? 0 : first;
 }
 
 static void set_damaged_aside(const char *dir)
@@ -188,10 +200,11 @@ static void set_damaged_aside(const char *dir)
     (void)find_names(dir, LOG_KEPT_PREFIX, &kept, &ignored);
     for (unsigned i = 0; i < kept.n; i++)
         if (data_dir_apart(dir, check_segment, &kept.name[i], &ignored) == -EUCLEAN)
-            set_aside(dir, &kept.name[i]);
+            (void)set_aside(dir, &kept.name[i]);
     free(kept.name);
 }
 
+/* The damage that led to a cut is in its newest segment. Reading the others would delay the start. */
 static void keep_sound(const char *dir, uint64_t first, int64_t since_us)
 {
     struct names aside;
@@ -199,9 +212,10 @@ static void keep_sound(const char *dir, uint64_t first, int64_t since_us)
     (void)find_names(dir, LOG_CUT_PREFIX, &aside, &ignored);
     for (unsigned i = 0; i < aside.n; i++) {
         struct name *name = &aside.name[i];
+        const bool is_newest = i == 0 || name[-1].time_us != name->time_us;
         if (name->first >= first && name->time_us >= since_us &&
-            data_dir_apart(dir, check_segment, name, &ignored) == 0)
-            change_prefix(dir, name, LOG_KEPT_PREFIX);
+            data_dir_apart(dir, is_newest ? check_segment : check_opens, name, &ignored) == 0)
+            (void)change_prefix(dir, name, LOG_KEPT_PREFIX);
     }
     free(aside.name);
 }

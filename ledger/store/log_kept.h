@@ -2,8 +2,11 @@
  * The sound segments that a cut has set aside (log_cut.h). They wait in the log's directory as
  * kept-INDEX, until the entries after them are back and they join the log again (copy/history.h).
  *
- *     INDEX  --cut-->  damaged-TIME-INDEX  --all entries are sound-->  kept-INDEX  -->  INDEX
+ *     INDEX  --cut-->  damaged-TIME-INDEX  --no damage is known---->  kept-INDEX  -->  INDEX
  *                                         <--damage is found later--
+ *
+ * The start reads only the segment that led to the cut. The fetch reads the others before it uses
+ * them, while the node serves.
  *
  * Each step is one rename. Nobody writes to a kept segment, or deletes it. Release 0.23.0 ignores
  * these segments, and fetches their entries again. `dir` is the log's directory.
@@ -15,8 +18,8 @@
 
 #define LOG_KEPT_PREFIX "kept-"
 
-/* Keeps the sound segments of the gap on record. With `doubts_kept`, it first reads the kept ones
- * again. It reads in child processes, so the caller has the node's lock, and no threads. A segment
+/* Keeps the segments of the gap on record. With `doubts_kept`, it first reads all that were kept
+ * earlier. It reads in child processes, so the caller has the node's lock, and no threads. A segment
  * that cannot be read or renamed stays set aside. */
 void log_kept_sort(const char *data, bool doubts_kept);
 /* Returns the oldest entry that was set aside because of damage and has not come back, or 0. It also
@@ -43,7 +46,7 @@ void log_kept_close(struct log_kept *kept);
 /* Opens one segment as a log of its own, for reading. */
 __attribute__((warn_unused_result)) int log_kept_open(struct log_store **out, const char *dir,
                                                       uint64_t first, struct store_why *why);
-/* Reads one segment in this process, and sets it aside again if it is damaged. */
-void log_kept_recheck(const char *dir, uint64_t first);
+/* Reads one segment in this process. 0: it is sound, or it was damaged and is now set aside. */
+int log_kept_check(const char *dir, uint64_t first, struct store_why *why);
 
 #endif

@@ -107,6 +107,12 @@ test('the sound segments wait for a copy of the damaged one', async (t) => {
         assert.match(stdout, /organisation-1/);
         assert.equal((await cluster.replay(1, '--archive', away)).status, 0);
     });
+    await t.test('replay names damage as a cause of a backup that begins late', async () => {
+        const during = join(temporary(t), 'during');
+        await cluster.ledger('backup', 1, '--to', during);
+        const { json } = await run(program('holdfast-replay'), ['--data', during, '--json'], { check: false });
+        assert.match(json.cause, /set aside because of damage/);
+    });
     await t.test('status does not advise accepting the gap if only space is lacking', async () => {
         shim.free(10 * SEGMENT_BYTES);
         renameSync(away, backup);

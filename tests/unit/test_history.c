@@ -8,7 +8,9 @@
 #include "ledger/store/files.h"
 #include "ledger/store/log_cut.h"
 #include "ledger/store/log_kept.h"
+#include "ledger/store/repairs.h"
 #include "ledger/store/thread.h"
+#include "proto/base/clock.h"
 #include "tests/replay/fixture.h"
 
 #include <errno.h>
@@ -552,6 +554,25 @@ static void a_repair_fetches_no_segment_between_two_damaged_ones(void **state)
     assert_repaired(2);
 }
 
+/* The log was trimmed, so no chain check reads the kept segments. */
+static void older_damage_is_found_by_the_fetch_and_not_by_the_start(void **state)
+{
+    (void)state;
+    make_whole_log();
+    reopen_log();
+    assert_int_equal(log_store_trim(config.log, spans[1].first, &why), 0);
+    close_log();
+    config.gap = spans[1].first;
+    (void)damage("", 2, true);
+    (void)damage("", 4, false);
+    assert_int_equal(cut(), 0);
+    log_kept_sort(data, true);
+    assert_int_equal(count_of("node/log/kept-*"), 3);
+    assert_int_equal(open_and_fetch(), 0);
+    assert_int_equal(count_of("node/log/damaged-*"), 2);
+    assert_fetched_from(spans[1].first);
+}
+
 static void a_repair_replaces_a_missing_segment(void **state)
 {
     char path[PATH_MAX];
@@ -626,9 +647,22 @@ static void damage_during_a_gap_is_repaired_too(void **state)
     (void)damage(LOG_KEPT_PREFIX, 1, true);
     config.n_others = 2;
     serve_only_from(1);
+    config.trusts_kept = true; /* So only the chain check meets the last damage. */
     assert_int_equal(fetch(), -EUCLEAN);
     assert_int_equal(fetch(), 0);
     assert_repaired(3);
+}
+
+static void an_accepted_gap_is_still_known_after_a_later_repair(void **state)
+{
+    (void)state;
+    make_whole_log();
+    (void)damage("", 2, false);
+    config.n_others = 0;
+    assert_int_equal(repair(), 0);
+    assert_int_equal(log_gap_forget(data, &why), 0);
+    assert_int_equal(repairs_note(data, (struct risk_repair){base_wall_us() + 1, true}, &why), 0);
+    assert_int_equal(log_kept_cut_start(data), 1);
 }
 
 static void a_repair_takes_over_from_a_release_that_copies_all_segments(void **state)
@@ -676,10 +710,12 @@ int main(void)
         cmocka_unit_test(F87_a_retention_bounds_the_copy_and_ends_the_search),
         cmocka_unit_test(a_repair_fetches_only_the_damaged_segment),
         cmocka_unit_test(a_repair_fetches_no_segment_between_two_damaged_ones),
+        cmocka_unit_test(older_damage_is_found_by_the_fetch_and_not_by_the_start),
         cmocka_unit_test(a_repair_replaces_a_missing_segment),
         cmocka_unit_test(a_repair_that_is_killed_at_any_step_is_finished_by_the_next_start),
         cmocka_unit_test(sound_segments_wait_for_a_true_copy_of_the_damaged_one),
         cmocka_unit_test(damage_during_a_gap_is_repaired_too),
+        cmocka_unit_test(an_accepted_gap_is_still_known_after_a_later_repair),
         cmocka_unit_test(a_repair_takes_over_from_a_release_that_copies_all_segments),
         cmocka_unit_test(a_kept_segment_that_overlaps_the_log_gives_the_entries_before_it),
     };

@@ -38,8 +38,9 @@ static bool begin(struct prover *p)
         return false;
     if ((first == 0 || first > p->start + 1) && !source_is_kept(&r->source, p->start + 1))
         return FAIL(p, REPLAY_UNUSABLE,
-                    "the log lacks entry %" PRIu64 ": it was trimmed, or the node was seeded. Give "
-                    "--archive DIR, or --from-backup DIR with a backup from %s the call",
+                    "the log lacks entry %" PRIu64 ": it was trimmed or set aside because of "
+                    "damage, or the node was seeded. Give --archive DIR, or --from-backup DIR with "
+                    "a backup from %s the call",
                     p->start + 1, p->start ? "just before" : "before");
     if (p->start == 0)
         replay_old_log_pass(r);

@@ -192,10 +192,10 @@ static bool check_history(struct replay *r, const struct audited *audited)
                            start + 1, first - 1, name);
     return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
                        "the %s begins at entry %" PRIu64
-                       ": earlier entries were trimmed, or the node was seeded; --archive DIR says "
-                       "where they are. 'holdfastctl status' shows whether the node still fetches "
-                       "them. If they are lost, audit from now on: take a backup with "
-                       "'holdfastctl backup', and give it to --from-backup DIR",
+                       ": earlier entries were trimmed or set aside because of damage, or the node "
+                       "was seeded; --archive DIR says where they are. 'holdfastctl status' shows "
+                       "whether the node still fetches them. If they are lost, audit from now on: "
+                       "take a backup with 'holdfastctl backup', and give it to --from-backup DIR",
                        name, first);
 }
 
