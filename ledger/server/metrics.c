@@ -23,7 +23,7 @@ struct figures {
     bool published;
     uint64_t mono_ms; /* of the publication */
     struct view view;
-    bool stopping, diverged, room_short, refusing, clock_out;
+    bool stopping, diverged, room_short, disk_filling, refusing, clock_out;
     bool fault[FAULT_COUNT];
     uint64_t gone_back;
     uint64_t applied, checkpoint, checkpoint_ms;
@@ -64,6 +64,7 @@ static void take(const struct node *n, struct figures *f)
                           .stopping = n->stopping,
                           .diverged = n->quarantine.on,
                           .room_short = n->disk.is_short,
+                          .disk_filling = n->disk.fills,
                           .refusing = n->disk.refuses,
                           .gone_back = pump_gone_back(n->pump)->found,
                           .clock_out =
@@ -149,6 +150,9 @@ static void put_consensus(struct metrics_text *t, const struct figures *f)
                 f->diverged);
     metrics_one(t, "holdfast_ledger_room_short", METRICS_GAUGE,
                 "1 if the disk of the data directory is nearly full.", f->room_short);
+    metrics_one(t, "holdfast_ledger_disk_filling", METRICS_GAUGE,
+                "1 if the disk of the data directory is nearly full, or will be soon.",
+                f->disk_filling);
     metrics_one(t, "holdfast_ledger_clock_out_of_bound", METRICS_GAUGE,
                 "1 if this node's clock is too far from the other nodes' clocks.", f->clock_out);
 }

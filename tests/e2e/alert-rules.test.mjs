@@ -57,8 +57,8 @@ const CASES = [
     ['ClockOff', { 'leader peer_clock_offset_seconds': becomes(-0.3) }],
     ['ClockOff', { 'follower clock_out_of_bound': becomes(1) }],
     ['DiskFillsUp', { 'follower room_short': stays(1) }, 11],
-    ['DiskFillsUp', { 'follower disk_free_bytes': stays(9e9) }, 11],
-    ['DiskFillsUp', { 'follower disk_free_bytes': `${5e10}-${2e7}x${STEPS}` }, 12],
+    ['DiskFillsUp', { 'follower disk_filling': stays(1) }, 11],
+    ['DiskFillsUp', { 'follower (disk_filling|room_short)': stays(1) }, 11],
     ['CertificateEnds', { 'follower certificate_remaining.*peer': stays(86400) }, 11],
     ['CertificateEnds', { 'edge certificate_remaining.*ledger"': stays(86400) }, 11],
     ['ReloadFailed', { 'follower reload_failed': becomes(1) }],
@@ -125,8 +125,7 @@ const RUNNING = {
     ' clock_seconds': grows(60),
     'process_start_time_seconds': stays(0),
     'peer_clock_offset_seconds': stays(0.002),
-    ' disk_bytes': stays(1e11),
-    ' disk_free_bytes': stays(5e10),
+    ' disk_filling': stays(0),
     ' attention': stays(0),
 };
 const keyOf = (instance, series) => `${instance} ${series.replace(/^holdfast_(ledger|edge)_/, '')}`;

@@ -91,6 +91,7 @@ test('helm template connects the Ingress and the monitors of the example to port
         .filter(({ metadata }) => Object.entries(selector.matchLabels).every(([key, value]) => metadata.labels[key] === value))
         .map((service) => [endpoint.relabelings[0].replacement, service.spec.selector['app.kubernetes.io/component'], portOf(service, endpoint.port)]));
     assert.deepEqual(scraped.sort(), [['holdfast-edge', 'edge', 9464], ['holdfast-ledger', 'node', 9464]]);
+    assert.deepEqual(ofKind(objects, 'ServiceMonitor').map(({ spec }) => spec.endpoints[0].interval), ['15s', '15s']);
     assert.equal(portOf(find(objects, 'Service', 'hf-edge'), 'metrics'), undefined);
 });
 

@@ -44,7 +44,7 @@ function checkout(t) {
     const place = temporary(t);
     mkdirSync(join(place, 'tools'));
     copyFileSync(setup, join(place, 'tools/setup'));
-    for (const name of ['promtool', 'nginx', 'haproxy', 'postgres', 'squid', 'squid-gnutls', 'sshd', 'sudo']) {
+    for (const name of ['prometheus', 'nginx', 'haproxy', 'postgres', 'squid', 'squid-gnutls', 'sshd', 'sudo']) {
         program(join(place, 'bin', name), '');
     }
     program(join(place, 'bin/micromamba'), 'exit 1'); // conda-forge does not answer

@@ -12,8 +12,11 @@ function configure(file, section, line) {
     writeFileSync(file, readFileSync(file, 'utf8').replace(`[${section}]\n`, `[${section}]\n${line}\n`));
 }
 
-/** Three nodes and an edge. The model `flat` works, and the provider of `nobody` does not answer. */
-export async function startMetered(t) {
+/**
+ * Three nodes and an edge. The model `flat` works, and the provider of `nobody` does not answer.
+ * @param {(cluster: Cluster) => void} [prepare] changes the configuration before the programs start
+ */
+export async function startMetered(t, prepare) {
     const cluster = Cluster.make(t, { nodes: 3, edges: 1, initArgs: ['--web-port', '0'] });
     await cluster.init();
     for (const n of [1, 2, 3]) {
@@ -28,6 +31,7 @@ export async function startMetered(t) {
     appendFileSync(join(cluster.dir, 'edge-1.conf'), '[otel]\nendpoint = http://127.0.0.1:1\n[billing]\ntoken_file = stripe.key\nsecret_key_file = stripe.key\n'
         + 'webhook_secret_file = stripe.whsec\napi_url = http://127.0.0.1:1\n');
     appendFileSync(join(cluster.dir, 'edge-1.conf'), '[batches]\ntoken_file = stripe.key\n');
+    prepare?.(cluster);
     await cluster.startAll();
     await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
     // A node copies its figures only from time to time, so they can be older than its election.

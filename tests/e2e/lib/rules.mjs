@@ -7,6 +7,7 @@ import { root, temporary } from './place.mjs';
 import { until } from './wait.mjs';
 
 export const promtool = [join(root, 'build/tools/promtool/usr/bin/promtool'), '/usr/bin/promtool'].find(existsSync);
+export const prometheus = [join(root, 'build/tools/promtool/usr/bin/prometheus'), '/usr/bin/prometheus'].find(existsSync);
 export const rulesFile = join(root, 'tools/packaging/holdfast-alerts.yml');
 
 /** Before node n starts: it will serve metrics on a free port. */

@@ -59,6 +59,7 @@ extraObjects:
           app.kubernetes.io/component: {{ $component }}
       endpoints:
         - port: metrics
+          interval: 15s # Grafana's data source assumes this by default.
           relabelings:
             - {action: replace, targetLabel: job, replacement: {{ $job }}}
     {{- end }}
