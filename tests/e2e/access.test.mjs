@@ -222,7 +222,7 @@ test('below level 8 these rules are refused, and then an edge of dafd1f6 is no w
     await old.leader();
     for (const args of [['team', 'set', '--team', 'research', '--blocked', 'yes'], ['org', 'set', '--models', 'small'],
         ['limit', 'put', '--scope', 'member', '--subject', '*', '--rpm', '1']]) {
-        await assert.rejects(org.ctl(...args), /need feature level 8/);
+        await assert.rejects(org.ctl(...args), /this needs feature level 8/);
     }
     await old.ctl('cluster', 'upgrade');
     const ask = async (/** @type {object} */ body) =>

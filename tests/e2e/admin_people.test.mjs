@@ -257,7 +257,7 @@ test('F43_a_node_of_the_last_release_gets_no_question_about_people', async (t) =
     const out = path(old.dir, 'new');
     for (const line of ['member list --org acme', 'key list --member 1 --org acme', 'settings show --org acme',
         `service make --name x --rights people --out ${out}`, `vault replace --reason x --out ${out}`]) {
-        assert.match((await typed([...line.split(' '), '--config', old.dir])).stderr, /need feature level 5: run 'holdfastctl cluster upgrade'/, line);
+        assert.match((await typed([...line.split(' '), '--config', old.dir])).stderr, /needs? feature level 5: run 'holdfastctl cluster upgrade'/, line);
     }
     assert.equal(existsSync(out), false);
     assert.equal((await typed(['service', 'make', '--name', 'x', '--out', out, '--config', old.dir])).status, 0);

@@ -203,7 +203,7 @@ test('org set names cluster upgrade below level 18', async (t) => {
     const org = await Tenant.create(old, 'acme', { args: ['--ceiling', 'standard'] });
     assert.equal((await org.show()).ceiling, 'standard');
     assert.match((await org.tryCtl('org', 'set', '--refusal-mail', 'yes')).json.error.message, /level 18/);
-    assert.match((await org.tryCtl(...STRICT)).json.error.message, /the strict ceiling needs feature level 18: run 'holdfastctl cluster upgrade'/);
+    assert.match((await org.tryCtl(...STRICT)).json.error.message, /this needs feature level 18: run 'holdfastctl cluster upgrade'/);
 
     await old.killNode(1);
     await old.startNode(1);

@@ -18,7 +18,7 @@ test('F74_an_old_edge_serves_a_child_within_its_budget_once_the_level_is_raised'
     const acme = await Tenant.create(cluster, 'acme', { deposit: '100' });
     const root = (await acme.key('ci')).api_key;
     for (const words of ['child list', 'key set --key ci --children 0', 'budget put --scope provider --subject azure --limit 1']) {
-        assert.match((await acme.tryCtl(...words.split(' '))).stderr, /need feature level 11/, words);
+        assert.match((await acme.tryCtl(...words.split(' '))).stderr, /needs? feature level 11/, words);
     }
     await cluster.endEdge(2);
     await cluster.startEdge(2);

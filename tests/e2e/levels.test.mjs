@@ -53,8 +53,8 @@ price_factor = 1.1
     await assert.rejects(cost(wide, 'abroad'), { status: 503, message: /price_factor.*cluster upgrade/ });
     // A node of an earlier release could not even decode this command.
     await assert.rejects(cluster.ctl('limit', 'put', '--org', 'acme', '--scope', 'org', '--tpm', '500', '--skip-cache-reads', 'yes'),
-        /cache reads needs feature level 8/);
-    await assert.rejects(cluster.ctl('token', 'create', '--org', 'acme', '--label', 'idp', '--role', 'scim'), /SCIM needs feature level 8/);
+        /this needs feature level 8/);
+    await assert.rejects(cluster.ctl('token', 'create', '--org', 'acme', '--label', 'idp', '--role', 'scim'), /this needs feature level 8/);
 
     await cluster.ctl('cluster', 'upgrade');
     assert.equal(await until('the new price', async () => (await cost(narrow, 'small')) === 0.05), true);

@@ -30,7 +30,7 @@ function fileWith(limits) {
 
 test('F23_limit_put_names_the_level_that_models_and_providers_need', async () => {
     for (const words of ['put --scope org --models big --rpm 1', 'put --scope provider --subject mock --rpm 1', 'delete --scope org --models big']) {
-        assert.match((await acme.tryCtl('limit', ...words.split(' '))).stderr, /need feature level 18/, words);
+        assert.match((await acme.tryCtl('limit', ...words.split(' '))).stderr, /this needs feature level 18/, words);
     }
     await ctl('limit put --scope org --models * --rpm 50');
     await ctl(`apply ${fileWith([{ scope: 'org', rpm: 60 }])}`);

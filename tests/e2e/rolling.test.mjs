@@ -327,7 +327,7 @@ test('F43_an_upgrade_from_de8a761_skips_the_releases_between', async (t) => {
     await beginWith(t, 'de8a761');
     const tenant = await administer(NEW, 'new-tools');
     const credit = () => tenant.tryCtl('org', 'set', '--credit-line', 'unlimited');
-    assert.match((await credit()).json.error.message, /a credit line needs feature level 4/);
+    assert.match((await credit()).json.error.message, /this needs feature level 4/);
     await upgradeUnderLoad(t);
     assert.equal((await credit()).status, 0);
     await administer(OLD, 'old-tools');

@@ -90,8 +90,6 @@ static int open_ledger(struct run *r)
                    : ctl_fail(c, CTL_USAGE, "files", "%s", why);
     }
     if (rv == CTL_OK && r->has_dump)
-        rv = ctl_check_level(c, &(struct proto_command){.head.kind = PROTO_CMD_note_put});
-    if (rv == CTL_OK && r->has_dump)
         rv = ctl_org(c, r->a, &r->site.org);
     return rv == CTL_OK ? price_read_active(c, &r->price_version, &r->catalogue) : rv;
 }
