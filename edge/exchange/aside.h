@@ -1,5 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Work on a long body or answer, which runs on another thread.
+ *
+ * Ledger queries also resume the exchange through `then`, `ok` and `on_done`. So there are three
+ * ways to wait within a state. Merge them before you add a fourth.
+ *  - exchange_aside() sets `busy` while another thread works.
+ *  - candidates.c and size_notes.c set `busy` and `asks` until their query is answered.
+ *  - turns.c sets neither. It keeps its continuation in x->turns.then until the answer arrives.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_ASIDE_H
 #define HOLDFAST_EDGE_EXCHANGE_ASIDE_H
