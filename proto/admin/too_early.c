@@ -65,7 +65,8 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
     const uint32_t needed = defined > meant ? defined : meant;
     if (needed <= level || needed == PROTO_LEVEL_FIRST)
         return NULL;
-    (void)snprintf(why, sizeof why, "this needs feature level %u: run 'holdfastctl cluster upgrade'",
+    (void)snprintf(why, sizeof why,
+                   "this needs feature level %u: run 'holdfastctl cluster upgrade'",
                    (unsigned)needed);
     return why;
 }
