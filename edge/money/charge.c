@@ -11,6 +11,7 @@
 #include "edge/dialect/counter.h"
 #include "edge/dialect/embeddings.h"
 #include "edge/money/broken.h"
+#include "edge/money/count.h"
 #include "edge/money/error.h"
 #include "edge/money/floor.h"
 #include "edge/money/others.h"
@@ -64,22 +65,13 @@ static int64_t with_rounds(const struct edge_try *t, const struct edge_answer *a
     return edge_call_hosted_input(&begun, first, written, t->bound->window);
 }
 
-/* A partial count has a token for each other byte, so an estimate may be nearer to the bill. */
-static bool has_exact_count(const struct edge_try *t)
-{
-    if (t->count.tokens == 0)
-        return false;
-    const struct edge_token_counter *counter = edge_counter_of(t->call, t->route);
-    return counter == NULL || !counter->is_partial;
-}
-
 /* Returns the input of the first round. A client could make its text look cheaper than it is, so it
  * never gets a guess that it can provoke. The provider explains its search to the model, and only a
  * bill or a count includes those tokens. */
 static int64_t first_input(const struct edge_try *t, const struct edge_answer *a)
 {
     int64_t tokens = t->bound->round_input;
-    if (!has_exact_count(t) && !edge_may_be_provoked(a) && !t->strict_ceiling)
+    if (!edge_count_is_exact(t) && !edge_may_be_provoked(a) && !t->strict_ceiling)
         tokens = MIN(tokens, usual_input(t, a));
     if (t->call->parts.hosted > 0 && t->call->parts.searches > 0 && t->bound->billed.bound == 0)
         tokens += EDGE_COUNT_SEARCH_TOKENS;

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/money/read_on.h"
 
+#include "edge/dialect/counter.h"
 #include "edge/money/broken.h"
+#include "edge/money/count.h"
 
 #include <sys/param.h>
 
@@ -23,6 +25,17 @@ static int64_t prompt_nanos(const struct edge_try *t, const struct edge_price *p
     return edge_units_cost(price, PROTO_CLASS_standard, &units);
 }
 
+/* Returns what an exact count of usual text would show beyond the `known` tokens of earlier turns. */
+static int64_t usual_count(const struct edge_try *t, int64_t known)
+{
+    const struct edge_bound *b = t->bound;
+    const int64_t bytes = MAX(b->round_input - known - b->stored_tokens, 0);
+    int64_t tokens = b->stored_tokens + bytes / TOKEN_BYTES;
+    if (t->call->parts.hosted > 0)
+        tokens += EDGE_COUNT_SEARCH_TOKENS;
+    return tokens;
+}
+
 /* Returns by how much an estimate is likely to overcharge the input of the first round. */
 static int64_t overcharge_nanos(const struct edge_try *t, const struct edge_answer *a,
                                 const struct edge_reading *r, const struct edge_price *price)
@@ -31,16 +44,21 @@ static int64_t overcharge_nanos(const struct edge_try *t, const struct edge_answ
     edge_usage_units(&a->meter->usage, &reported);
     if (!edge_answer_lacks_cache(t, a, &reported))
         return 0;
-    int64_t told = edge_units_input(&reported);
-    if (told == 0)
-        told = MIN(t->count.tokens, t->bound->round_input);
-    const int64_t tokens = told > 0 ? told : t->bound->round_input;
+    const struct edge_bound *b = t->bound;
+    const int64_t told = edge_units_input(&reported);
+    int64_t tokens = b->round_input;
+    if (told > 0)
+        tokens = told;
+    else if (t->count.tokens > 0)
+        tokens = MIN(t->count.tokens, tokens);
 
     const int64_t charged_reads = MIN(r->cached, tokens);
-    const int64_t likely_reads = MIN(t->bound->billed.known, tokens);
+    const int64_t likely_reads = MIN(b->billed.known, tokens);
     int64_t likely_rest = tokens - likely_reads;
-    if (told == 0)
+    if (told == 0 && t->count.tokens == 0)
         likely_rest /= TOKEN_BYTES;
+    else if (told == 0 && !edge_count_is_exact(t))
+        likely_rest = MIN(likely_rest, usual_count(t, likely_reads));
     return prompt_nanos(t, price, charged_reads, tokens - charged_reads) -
            prompt_nanos(t, price, likely_reads, likely_rest);
 }

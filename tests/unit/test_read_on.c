@@ -24,13 +24,20 @@ WRAP(const struct edge_price *, edge_prices_find, const struct edge_prices *p, c
     return &price;
 }
 
-/* The client has left, and a report has just come. Returns for how many milliseconds the edge reads
+/* The tokens of a request at one for each byte, and by its count. */
+struct prompt {
+    int64_t bound, stored, counted;
+};
+
+/* The client has left, and an event has just come. Returns for how many milliseconds the edge reads
  * on, if nothing follows. The rest of the output bound is too expensive to wait for. */
-static uint64_t reading_ms(const struct edge_dialect *dialect, const struct edge_meter *meter)
+static uint64_t reading_ms_after(struct prompt prompt, const struct edge_dialect *dialect,
+                                 const struct edge_meter *meter)
 {
     static struct edge_profiles profiles;
     static const struct edge_config config;
-    const struct edge_provider provider = {.kind = edge_kind_named("other")};
+    const struct edge_provider provider = {.kind = edge_kind_named("other"),
+                                           .counters = EDGE_COUNTS_RESPONSES};
     const struct edge_route route = {.provider = &provider};
     const struct edge_call call = {
         .dialect = dialect, .stream = true, .bounds_output = true, .choices = 1};
@@ -39,6 +46,8 @@ static uint64_t reading_ms(const struct edge_dialect *dialect, const struct edge
         .max_output = OUTPUT_MAX,
         .allowed_output = OUTPUT_MAX,
         .input_tokens = INPUT,
+        .round_input = prompt.bound,
+        .stored_tokens = prompt.stored,
         .dearest = {.input = PROTO_UNIT_input, .output = PROTO_UNIT_output},
         .cover = {.most_nanos = most_nanos, .most = OUTPUT_MAX, .tokens = OUTPUT_MAX},
         .amount_nanos = most_nanos};
@@ -46,6 +55,7 @@ static uint64_t reading_ms(const struct edge_dialect *dialect, const struct edge
                                .route = &route,
                                .upstream = dialect,
                                .bound = &bound,
+                               .count.tokens = prompt.counted,
                                .config = &config,
                                .profiles = &profiles,
                                .now_ms = SENT_MS};
@@ -63,6 +73,11 @@ static uint64_t reading_ms(const struct edge_dialect *dialect, const struct edge
     while (answer.until_ms < LAST_MS && edge_reads_on(&t, &answer, &reading))
         answer.until_ms++;
     return answer.until_ms - REPORT_MS;
+}
+
+static uint64_t reading_ms(const struct edge_dialect *dialect, const struct edge_meter *meter)
+{
+    return reading_ms_after((struct prompt){0}, dialect, meter);
 }
 
 static const struct edge_meter reported = {
@@ -83,6 +98,20 @@ static void F95_a_left_stream_does_not_wait_after_the_report_that_opens_it(void 
     struct edge_meter meter = reported;
     meter.opens = true;
     assert_int_equal(reading_ms(&edge_dialect_messages, &meter), 0);
+}
+
+/* A chat's count has a token for each byte that the counter does not get, such as Gemini's tools. */
+static void F95_a_left_stream_is_read_on_if_its_count_is_mostly_bytes(void **state)
+{
+    (void)state;
+    static const struct edge_meter text = {.text_bytes = 40, .plain_bytes = 40};
+    const struct prompt tools = {.bound = 200000, .counted = 190000};
+    const struct prompt prose = {.bound = 200000, .counted = 51000};
+    const struct prompt stored = {.bound = 200000, .stored = 180000, .counted = 185000};
+    assert_int_equal(reading_ms_after(tools, &edge_dialect_chat, &text), LAST_MS - REPORT_MS);
+    assert_int_equal(reading_ms_after(prose, &edge_dialect_chat, &text), 0);
+    assert_int_equal(reading_ms_after(stored, &edge_dialect_chat, &text), 0);
+    assert_int_equal(reading_ms_after(tools, &edge_dialect_responses, &text), 0); /* It is exact. */
 }
 
 static void cache_discount_needs_a_complete_report_and_no_parallel_esc(void **state)
@@ -118,6 +147,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F95_a_left_stream_waits_a_second_for_the_end_after_its_report),
         cmocka_unit_test(F95_a_left_stream_does_not_wait_after_the_report_that_opens_it),
+        cmocka_unit_test(F95_a_left_stream_is_read_on_if_its_count_is_mostly_bytes),
         cmocka_unit_test(cache_discount_needs_a_complete_report_and_no_parallel_esc),
         cmocka_unit_test(cache_discount_ends_before_a_burst_of_esc_overflows_the_cache),
     };
