@@ -394,7 +394,7 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
     (void)exchange_translate_answer(x); /* a proxy's error page is not translated */
     if (is_blocked)
         fail(x, "provider_misconfigured", "The call has failed: " BASE_WEB_PAGE_CAUSE ".");
-    else if (complete && edge_api_is_retired(x->reply.status, exchange_error_text(x)))
+    else if (complete && exchange_api_is_retired(x))
         fail(x, "provider_misconfigured",
              "The provider has retired this API. For the operator: " PROTO_HEALTH_RETIRED_ADVICE);
     else if (complete && exchange_blames_gateway(x)) /* the client cannot mend it */

@@ -6,6 +6,7 @@
 
 #include "edge/dialect/find.h"
 #include "edge/exchange/exchange_state.h"
+#include "edge/target/cause.h"
 #include "edge/target/errors.h"
 #include "edge/target/masking.h"
 #include "proto/base/web_page.h"
@@ -96,6 +97,13 @@ bool exchange_blames_gateway(struct edge_exchange *x)
     if (s < 400 || s == 401 || (s == 403 && !is_about_request(x)))
         return true;
     return (s == 400 || s == 403 || s == 412 || s == 422) && exchange_blames_account(x);
+}
+
+/* A refusal of the prompt may quote it, so its words show nothing about the API. */
+bool exchange_api_is_retired(struct edge_exchange *x)
+{
+    return edge_api_is_retired(x->reply.status, exchange_error_text(x)) &&
+           exchange_blames_gateway(x);
 }
 
 bool exchange_is_blocked(struct edge_exchange *x)

@@ -13,6 +13,8 @@ const char *exchange_field(const struct edge_exchange *x, const char *name);
 bool exchange_shows_key(const struct edge_exchange *x, struct base_buf *bytes);
 /* Whether x->reply.status and x->reply.answer, an error, are about the gateway's key, address or account. */
 bool exchange_blames_gateway(struct edge_exchange *x);
+/* Returns whether such an error says that the provider has retired the API. */
+bool exchange_api_is_retired(struct edge_exchange *x);
 /* Returns whether such an error is a web page, which says nothing about the key or the account. */
 bool exchange_is_blocked(struct edge_exchange *x);
 /* x->reply.answer as a C string; "": no memory. */

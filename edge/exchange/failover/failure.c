@@ -4,7 +4,6 @@
 #include "edge/dialect/find.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/withhold.h"
-#include "edge/target/cause.h"
 #include "edge/target/outcomes.h"
 
 static enum proto_failure failure_of_error(struct edge_exchange *x)
@@ -18,7 +17,7 @@ static enum proto_failure failure_of_error(struct edge_exchange *x)
         return PROTO_FAILURE_provider_error;
     if (exchange_is_blocked(x)) /* See proto_health_is_blocked(). */
         return PROTO_FAILURE_unreachable;
-    if (edge_api_is_retired(status, exchange_error_text(x))) /* See proto_health_is_retired(). */
+    if (exchange_api_is_retired(x)) /* See proto_health_is_retired(). */
         return PROTO_FAILURE_not_found;
     const bool of_gateway = exchange_blames_gateway(x);
     if (status == 402 ||
