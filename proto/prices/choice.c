@@ -185,13 +185,17 @@ static struct prices_found find_base(const struct prices_lookup *l, const struct
 
 /* ---- Ollama ---- */
 
+static bool is_ollama(const struct prices_target *t)
+{
+    return strcmp(t->kind, "ollama") == 0;
+}
+
 /* Ollama lists its models with a tag, and clients usually leave the default tag out. */
 static struct prices_found find_tagged(const struct prices_lookup *l, const struct prices_target *t,
                                        const char *sent)
 {
     char tagged[PROTO_NAME_MAX + 1];
-    if (strcmp(t->kind, "ollama") != 0 ||
-        !join(tagged, proto_str_of(sent), "", PROVIDER_OLLAMA_TAG))
+    if (!is_ollama(t) || !join(tagged, proto_str_of(sent), "", PROVIDER_OLLAMA_TAG))
         return none;
     return find_at(l, t, tagged);
 }
@@ -250,9 +254,11 @@ static bool is_named_after_base(const struct prices_target *t, const struct pric
 
 static void choose_name(const struct prices_target *t, const char *model, struct prices_choice *c)
 {
-    /* A plain host's row does not name the call. Budgets and lists may already know the model by
-     * the client's name, from calls that had a provisional price or none. */
-    const bool keeps_name = t->upstream_model[0] != '\0' || c->needs_caps || t->is_plain_host;
+    /* A plain host's row does not name the call, nor does a row with Ollama's tag. Budgets and lists
+     * may already know the model by the client's name, from calls that had a provisional price or
+     * none. */
+    const bool keeps_name =
+        t->upstream_model[0] != '\0' || c->needs_caps || t->is_plain_host || is_ollama(t);
     if (is_named_after_base(t, c)) {
         c->naming = c->base;
         c->suffix = model + proto_without_routing(proto_str_of(model)).n;
