@@ -99,7 +99,7 @@ static void warn_of_name(struct admin_call *c, const struct prices *old, const c
     }
 }
 
-/* ---- a price that the provider's reported cost beats ---- */
+/* ---- a price that a route's own price or the provider's reported cost beats ---- */
 
 static const char *without_prefix(const char *row, const struct edge_provider *p)
 {
@@ -130,6 +130,21 @@ static bool names_vendor(const struct edge_provider *p, const char *row)
     return false;
 }
 
+/* Returns the model that the row is named after, if its calls go to this target. Otherwise NULL. */
+static const char *routed_model(const struct edge_targets *targets, const struct edge_route *target,
+                                const char *row)
+{
+    const char *model = without_prefix(row, target->provider);
+    /* The route `*` would take the name of another provider's row for that of a model. */
+    if (strcmp(target->model, "*") == 0 && model == row && is_for_a_provider(targets, row) &&
+        !names_vendor(target->provider, row))
+        return NULL;
+    for (const struct edge_route *r = edge_targets_route(targets, model); r != NULL; r = r->next)
+        if (r == target)
+            return model;
+    return NULL;
+}
+
 /* Returns the client's name of the model that the row prices at this target, or NULL. */
 static const char *model_of_row(const struct edge_targets *targets, const struct edge_route *target,
                                 const char *row)
@@ -140,14 +155,7 @@ static const char *model_of_row(const struct edge_targets *targets, const struct
     if (!target->wild &&
         (target->price_model[0] != '\0' || strcmp(target->upstream_model, model) == 0))
         return target->model;
-    /* The route `*` would take the name of another provider's row for that of a model. */
-    if (strcmp(target->model, "*") == 0 && model == row && is_for_a_provider(targets, row) &&
-        !names_vendor(target->provider, row))
-        return NULL;
-    for (const struct edge_route *r = edge_targets_route(targets, model); r != NULL; r = r->next)
-        if (r == target)
-            return model;
-    return NULL;
+    return routed_model(targets, target, row);
 }
 
 /* The command names all of the model's providers, so that it removes no fallback. */
@@ -185,10 +193,49 @@ static void warn_of_reported(struct admin_call *c, const char *row)
     }
 }
 
+static bool is_a_price_model(const struct edge_targets *targets, const char *row)
+{
+    for (size_t i = 0; i < targets->n_routes; i++)
+        if (strcmp(targets->routes[i].price_model, row) == 0)
+            return true;
+    return false;
+}
+
+static bool all_have_price_model(const struct edge_route *first)
+{
+    for (const struct edge_route *r = first; r != NULL; r = r->next)
+        if (r->price_model[0] == '\0')
+            return false;
+    return true;
+}
+
+/* If some target can use the row, the other targets' own prices are probably intended. */
+static void warn_of_price_model(struct admin_call *c, const char *row)
+{
+    const struct edge_targets *targets = c->port->calls_context->view->targets;
+    if (is_a_price_model(targets, row))
+        return;
+    for (const struct edge_route *r = targets->routes; r < targets->routes + targets->n_routes;
+         r++) {
+        const char *model = routed_model(targets, r, row);
+        if (model == NULL || !all_have_price_model(edge_targets_route(targets, model)))
+            continue;
+        char command[WARNING_MAX];
+        struct proto_text t = proto_text_over(command, sizeof command);
+        put_route_command(&t, targets, model, row);
+        warn(c,
+             PRICE_OTHER_ROW "%s are charged by the row %s, which is the price_model of the route "
+                             "%s. To charge this price for %s, run: %s",
+             r->provider->name, r->price_model, r->model, model, command);
+        return;
+    }
+}
+
 void admin_price_warn(struct admin_call *c, const struct prices *old,
                       const struct prices_edit *edit)
 {
     warn_of_amounts(c, edit);
     warn_of_name(c, old, edit->model.p);
+    warn_of_price_model(c, edit->model.p);
     warn_of_reported(c, edit->model.p);
 }

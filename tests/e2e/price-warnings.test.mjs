@@ -63,3 +63,20 @@ test('F61_a_limit_that_is_no_number_is_named', async () => {
     writeFileSync(m.file('map.json'), JSON.stringify({ odd: { input_cost_per_token: 1e-6, output_cost_per_token: 1e-6, max_output_tokens: 'n/a' } }));
     assert.match(String((await m.ctl('price', 'import', '--merge', m.file('map.json'))).warnings), /max_output_tokens of odd is no number/);
 });
+
+test("price set warns if the route has its own price, and names the command that applies the new one", async (t) => {
+    const own = new Machine(t, mock, {});
+    await own.setup(...FREE_PORTS, '--local-url', `${mock}/v1`);
+    await own.run();
+    const warningsOf = async (row) => (await own.ctl('price', 'set', row, '--input', '3', '--output', '4')).warnings ?? [];
+    assert.deepEqual(await warningsOf('local'), []);
+    for (const [row, model] of [['pulled', 'pulled'], ['local/later', 'later']]) {
+        const [warning = ''] = await warningsOf(row);
+        assert.match(warning, /^Calls to local are charged by the row local, .* run: holdfastctl provider route /);
+        await own.ctl(...warning.split('run: holdfastctl ')[1].split(' '));
+        const { routes } = await own.ctl('provider', 'list');
+        assert.equal(routes.find((route) => route.model === model).targets[0].price_row, row);
+        assert.equal((await own.call(model)).status, 200);
+        assert.deepEqual(await warningsOf(row), []);
+    }
+});
