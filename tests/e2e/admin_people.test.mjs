@@ -98,7 +98,7 @@ test('F35_budgets_of_members_take_an_address_and_their_notices_are_true', async 
     assert.deepEqual([hers.email, hers.left, his.left], [ann.email, '6.00', '8.00']);
 
     assert.match((await put('--scope', 'member', '--subject', '*', '--models', 'fl*,o9*')).notice, /^no model of the price catalogue matches 'o9\*'[^\n]*\nit counts[^\n]*$/);
-    assert.match((await put('--scope', 'member', '--subject', '*', '--models', 'o9*,fl*')).notice, /budget 2 limits the same/);
+    assert.match((await put('--scope', 'member', '--subject', '*', '--models', 'o9*,fl*')).notice, /budget 2 limits the same calls, and they must fit both/);
     assert.match((await put('--scope', 'member', '--subject', ann.email)).notice, /^\$1.00 was spent in this window before.*\nfor this member it replaces the default, budget 1 \(monthly\)\n/);
     assert.match((await owner.ok('budget/put', { budget: 1, limit: '4' })).notice, /own budget replaces it: 1 budget does$/);
     assert.doesNotMatch((await owner.send('budget/list')).text, /not a pattern/);

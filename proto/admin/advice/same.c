@@ -93,8 +93,8 @@ bool advice_same(struct admin_advice *a)
                    proto_window_name(a->binding.window));
     if (a->sibling != 0)
         advice_say(a, a->out,
-                   "budget %u limits the same, and calls must fit both; to change it: 'budget put "
-                   "--budget %u'",
+                   "budget %u limits the same calls, and they must fit both; to change it: 'budget "
+                   "put --budget %u'",
                    (unsigned)a->sibling, (unsigned)a->sibling);
     if (a->same_name > 1)
         advice_say(a, a->out, "%u %ss have this name now: use the %s instead", a->same_name, l.what,
