@@ -2,9 +2,10 @@
 // Defaults for each customer, user, agent, environment and session, and the budgets that replace them.
 // The official SDK calls through two edges. Each test has its own org.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
+import { root } from './lib/place.mjs';
 import { Port } from './lib/port.mjs';
 import { run } from './lib/process.mjs';
 import { screenOf } from './lib/terminal.mjs';
@@ -137,4 +138,11 @@ test('F115_old_programs_keep_their_columns_and_change_no_default', async (t) => 
         assert.match(stdout, /^budget/i);
         assert.doesNotMatch(stdout.split('\n')[0], /default/i);
     }
+});
+
+test("the guide's budget for a project fits within the $100 that setup allows", async () => {
+    const { org } = await makeOrg('project');
+    await org.budget('org', null, '100', '--window', 'monthly');
+    const [, command] = /^holdfastctl (budget put --scope env .*)$/m.exec(readFileSync(`${root}/docs/guides/budgets.md`, 'utf8'));
+    assert.equal((await org.ctl(...command.split(' '))).label, 'apollo');
 });
