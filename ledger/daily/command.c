@@ -173,14 +173,13 @@ static void warn_of_acceptance(const struct daily_job *j, const struct daily_rec
 
 static int accept_gap(struct daily_job *j, const struct args *args, struct store_why *why)
 {
-    const struct log_gap gap = log_gap_read(j->config->data);
-    if (gap.first == 0 || !args_given(args, "clear-drift"))
+    if (log_gap_read(j->config->data).first == 0 || !args_given(args, "clear-drift"))
         return 0;
     j->accepts_gap = true;
     (void)fprintf(stderr,
-                  "%s: warning: the gap in the log from entry %" PRIu64 " on is accepted. Later "
-                  "audits may assume the state after it. Keep the older backups.\n",
-                  args->path, gap.first);
+                  "%s: warning: the gap in the log is accepted. Later audits may assume the state "
+                  "after it. Keep the older backups.\n",
+                  args->path);
     return log_gap_forget(j->config->data, why);
 }
 

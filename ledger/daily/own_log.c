@@ -12,7 +12,6 @@
 #include "ledger/store/repairs.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <sys/param.h>
 
 /* A busy log grows by more than DAILY_REREAD_MB a day, so a fixed portion would never reach its end. */
@@ -55,11 +54,9 @@ static int reread(struct daily_job *j, struct store_why *why)
 
 int daily_own_log_check(struct daily_job *j, struct store_why *why)
 {
-    const struct log_gap gap = log_gap_read(j->config->data);
-    if (gap.first != 0)
+    if (log_gap_read(j->config->data).first != 0)
         return store_why_set(why, -EUCLEAN,
-                             "the log has a gap from entry %" PRIu64 " on, so the new backup is "
-                             "not audited. Wait for its repair, or accept it with --clear-drift",
-                             gap.first);
+                             "the log has a gap at a damaged segment, so the new backup is not "
+                             "audited. Wait for its repair, or accept it with --clear-drift");
     return reread(j, why);
 }

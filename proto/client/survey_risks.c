@@ -122,8 +122,8 @@ static void add_damage(struct attention_list *list, const struct survey_node *no
                       "The %s of node %s is damaged.", risks->damaged_log ? "log" : "state", id);
     else if (risks->log_gap != 0 && risks->log_gap < node->log.first)
         attention_say(list, ATTENTION_damage, id, 0, gap_advice(&node->log),
-                      "The log of node %s has a gap: it has set the entries %" PRIu64 " to %" PRIu64
-                      " aside because of damage.",
+                      "The log of node %s has a gap: it has set a damaged segment aside, among the "
+                      "entries %" PRIu64 " to %" PRIu64 ".",
                       id, risks->log_gap, node->log.first - 1);
 }
 

@@ -107,6 +107,10 @@ test('the sound segments wait for a copy of the damaged one', async (t) => {
         assert.match(stdout, /organisation-1/);
         assert.equal((await cluster.replay(1, '--archive', away)).status, 0);
     });
+    await t.test('status and daily do not say that the gap begins with the sound segments', async () => {
+        assert.match((await linesOf(cluster, 'damage'))[0].text, /has a gap: it has set a damaged segment aside, among the entries 1 to \d+\.$/);
+        assert.match((await daily.attempt()).problem, /has a gap at a damaged segment/);
+    });
     await t.test('replay names damage as a cause of a backup that begins late', async () => {
         const during = join(temporary(t), 'during');
         await cluster.ledger('backup', 1, '--to', during);
