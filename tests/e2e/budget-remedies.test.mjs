@@ -83,6 +83,10 @@ test('each template makes the budget that `budget put --template` makes, also fr
     await page.keyboard.type('mini');
     await assertAccessible(page);
     await look('growth');
+    await page.setViewportSize({ ...DESKTOP, height: 700 });
+    const { y, height } = await dialog.getByRole('button', { name: 'Create budget' }).boundingBox();
+    await page.setViewportSize(DESKTOP);
+    assert.ok(y + height <= 700, `the button ends at ${y + height}`);
     await submit('Create budget');
     await pressButton(page, 'New budget');
     await pressButton(dialog, 'Growth');
@@ -90,6 +94,10 @@ test('each template makes the budget that `budget put --template` makes, also fr
     await submit('Create budget');
     await pressButton(page, 'Conservative');
     await pressButton(dialog, 'Create budget');
+    for (const [values, text] of [[{ 'What should happen': 'change' }, 'Change budget'], [{ Resets: 'Every week' }, 'Create budget'], [{ Resets: 'Every day' }, 'Change budget']]) {
+        await fill(values);
+        assert.equal(await dialog.locator('.primary').innerText(), text);
+    }
     await fill({ 'What should happen': 'add' });
     await submit('Create budget');
     const byForm = (await budgets()).map(settings);
@@ -257,4 +265,39 @@ test('refused customers do not push a refused member off the Overview, and a tea
     await be(admin, 'overview');
     await card('Who is refused').getByText('1 member and 3 customers').waitFor();
     assert.deepEqual(await names(), [ann.email, 'Customer c1 of product', 'Customer c2 of product']);
+});
+
+test('a new default does not count earlier spending, so a customer of one product is not refused in another', async () => {
+    await deleteBudgets();
+    const other = await acme.key('other', '--team', 'search');
+    assert.deepEqual([(await call(shared, 'eve')).status, (await call(shared, 'eve')).status], [200, 200]);
+    await be(admin, 'budgets');
+    for (const values of [{ 'Limit ($)': '0.10' }, { 'For the keys of': 'product', 'Limit ($)': '1' }]) {
+        await pressButton(page, 'New budget');
+        await fill({ 'Applies to': 'Customer', Resets: 'Every day', ...values });
+        assert.equal(await field('Count what was already spent').isChecked(), true);
+        await field('Default').check();
+        assert.equal(await field('Count what was already spent').isChecked(), false);
+        await submit('Create budget');
+    }
+    assert.deepEqual([(await call(other, 'eve')).status, (await call(other, 'eve')).status], [200, 402]);
+});
+
+test('a lead is offered Raise only under a covering budget of the team, and a refused member reads whom to ask', async () => {
+    await deleteBudgets();
+    await acme.budget('member', '*', '0.10', '--window', 'weekly');
+    assert.deepEqual([(await call(personal)).status, (await call(personal)).status], [200, 402]);
+    async function check(isOffered, advice) {
+        for (const address of ['overview', 'members', `members?member=${ann.member}`]) {
+            await be(lead, address);
+            assert.equal(await page.getByRole('button', { name: /^Raise/ }).count() > 0, isOffered, address);
+        }
+        await be(ann, 'my-keys');
+        assert.match(await card('Budgets').innerText(), advice);
+    }
+    await acme.budget('team', 'product', '5', '--window', 'daily');
+    await acme.budget('team', 'product', '20', '--window', 'monthly', '--mode', 'alert_only');
+    await check(false, /Ask an admin to raise it\./);
+    await acme.budget('team', 'product', '20', '--window', 'weekly');
+    await check(true, /Ask an admin to raise it, or your team’s lead/);
 });

@@ -32,9 +32,9 @@ export const dutiesOf = ({ lead, finance }) => [lead && 'Lead', finance && 'Fina
 
 /** mayRaise for the counters of many members, which do not tell their teams. @param {Me} me */
 export async function raisableBy(me) {
-    const team = canOf(me)('lead') ? await getAll('member/list', { team: `#${me.team}` }) : [];
+    const [team, budgets] = canOf(me)('lead') ? await Promise.all([getAll('member/list', { team: `#${me.team}` }), getAll('budget/list')]) : [[], []];
     const teammates = new Set(team.map(({ member }) => member));
-    return (/** @type {Row<'budget/list'>} */ counter) => mayRaise(me, counter, teammates.has(counter.member ?? 0));
+    return (/** @type {Row<'budget/list'>} */ counter) => mayRaise(me, counter, teammates.has(counter.member ?? 0), budgets);
 }
 
 /** @param {string | null} role */

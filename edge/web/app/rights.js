@@ -29,13 +29,27 @@ export function rightsOf(me) {
  */
 export const canOf = (me) => (...rights) => rights.every((right) => rightsOf(me).includes(right));
 
+const SHORTEST_FIRST = ['hourly', 'daily', 'weekly', 'monthly', 'absolute'];
+
 /**
- * Whether Raise is offered for a counter. The ledger also checks the team's budget, and says if it is missing.
- * @param {Me} me @param {Row<'budget/members'>} counter @param {boolean} isTeammate whether its member is in my team
+ * The rule of ledger/core/lead_raise.c: a budget of the team must cap the total, for at least as long a window.
+ * @param {Row<'budget/members'>} counter @param {Me['team']} team its member's @param {Row<'budget/list'>[]} budgets
  */
-export function mayRaise(me, { scope, window, models }, isTeammate) {
+export function leadMayRaise({ scope, window, models }, team, budgets) {
+    const covers = (/** @type {Row<'budget/list'>} */ budget) => budget.scope === 'team' && budget.subject === team && !budget.deleted
+        && budget.mode !== 'alert_only' && budget.limit !== null && budget.models.length === 0
+        && SHORTEST_FIRST.indexOf(budget.window ?? '') >= SHORTEST_FIRST.indexOf(window ?? '');
+    return scope === 'member' && window !== 'absolute' && models.length === 0 && budgets.some(covers);
+}
+
+/**
+ * Whether Raise is offered for a counter.
+ * @param {Me} me @param {Row<'budget/members'>} counter @param {boolean} isTeammate whether its member is in my team
+ * @param {Row<'budget/list'>[]} budgets at least those of my team
+ */
+export function mayRaise(me, counter, isTeammate, budgets) {
     const can = canOf(me);
-    return can('manage') || (can('lead') && isTeammate && scope === 'member' && window !== 'absolute' && models.length === 0);
+    return can('manage') || (can('lead') && isTeammate && leadMayRaise(counter, me.team, budgets));
 }
 
 /** @param {string} role */

@@ -85,8 +85,10 @@ const canCountSpent = (budget, { scope = budget.scope, models }) => !scope?.star
 /** A member's own budget takes over the count of the default that it replaces. */
 const isOneMembers = (budget, { scope = budget.scope }) => scope === 'member' && budget.selector !== '*';
 
-const countSpentField = (budget) =>
-    onlyIf((values) => canCountSpent(budget, values), checkField('count_spent', 'Count what was already spent in this window', !budget.budget));
+/** A default starts from zero unless asked: it would keep the earlier spending of calls that a narrower budget takes over later. */
+const countSpentField = (budget) => [false, true].map((isDefault) => onlyIf(
+    (values) => canCountSpent(budget, values) && Boolean(values.default) === isDefault,
+    checkField('count_spent', 'Count what was already spent in this window', !budget.budget && !isDefault)));
 
 const rareFields = (budget) => [
     countedModelsField(budget.models),
@@ -179,7 +181,7 @@ export async function addBudget(whom, like = {}) {
     const wantedOf = (values) => (whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values));
     const [budgets, subject, team, templates] = await Promise.all([
         list('budget'), !whom && subjectFields(Object.keys(SCOPES)), teamFields(wantedOf), !whom && budgetTemplates().then(templatesField)]);
-    const second = secondName('budget'), twin = twinQuestion(), spent = newBudgetSpent(wantedOf, budgets);
+    const second = secondName('budget'), twin = twinQuestion((values) => withModels(wantedOf(values))), spent = newBudgetSpent(wantedOf, budgets);
     return ask({
         title: 'New budget',
         about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
@@ -188,7 +190,7 @@ export async function addBudget(whom, like = {}) {
             budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second, spent),
             twin.field,
         ],
-        submit: 'Create budget',
+        submit: twin.submit,
         async send(values, changes) {
             await spent.check();
             return putUnlessTwin(wantedOf(values), changes, second, twin);

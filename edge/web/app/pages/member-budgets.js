@@ -4,13 +4,13 @@ import { get, getAll } from '../api.js';
 import { bindingNote } from '../budget-state.js';
 import { THIS, minute, money, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
-import { canOf, mayRaise } from '../rights.js';
+import { canOf, leadMayRaise, mayRaise } from '../rights.js';
 import { linkHere, route } from '../route.js';
 import { h } from '../ui/dom.js';
 import { toast } from '../ui/form.js';
 import { empty, muted, named, rowActions, table } from '../ui/parts.js';
 import { MODES, addBudget, amounts, editBudget, fullest, modelsNote, raiseFor, removeBudget } from './budgets.js';
-import { ceilingOf, ceilingSentence } from './key-ceiling.js';
+import { ceilingOf, ceilingSentence, stopsCalls } from './key-ceiling.js';
 
 /** @import { Me, Member, Row } from '../../answers.ts' */
 /**
@@ -35,6 +35,15 @@ export async function budgetsOf(person) {
 export function tightestSentence({ member, team }, budgets) {
     const ceiling = ceilingOf({ member, team }, budgets);
     return ceiling && ceilingSentence(ceiling);
+}
+
+/** Tells somebody whose calls are refused who can help. A member may not see whether the team has a lead. @param {Me} me @param {Budget[]} budgets from budgetsOf */
+export function whomToAsk(me, budgets) {
+    const ceiling = ceilingOf({ member: me.member, team: me.team }, budgets);
+    if (!ceiling || !stopsCalls(ceiling) || mayRaise(me, ceiling, true, budgets)) {
+        return false;
+    }
+    return leadMayRaise(ceiling, me.team, budgets) ? ' Ask an admin to raise it, or your team’s lead if it has one.' : ' Ask an admin to raise it.';
 }
 
 /** @param {Person} person @param {Budget} [like] a default that the new budget replaces */
@@ -78,9 +87,9 @@ function kindOf({ scope, selector, name, label, team_name: team }, isMine) {
 /** Most budgets refuse calls at their limit, and need no note. @param {Budget} budget */
 const modeNote = ({ mode }) => mode !== 'hard_block' && h('div', MODES[/** @type {keyof MODES} */ (mode)]);
 
-/** @param {Me} me @param {Person} person @param {Budget} budget */
-export function budgetActions(me, person, budget) {
-    if (budget.scope !== 'member' || !mayRaise(me, budget, person.team === me.team)) {
+/** @param {Me} me @param {Person} person @param {Budget} budget @param {Budget[]} budgets from budgetsOf */
+export function budgetActions(me, person, budget, budgets) {
+    if (budget.scope !== 'member' || !mayRaise(me, budget, person.team === me.team, budgets)) {
         return false;
     }
     const changes = budget.selector === '*'
@@ -108,7 +117,7 @@ export function openLinkedRaise(me, person, budgets) {
     const counter = budgets.find(({ scope, budget }) => scope === 'member' && String(budget) === raise);
     if (!counter) {
         toast('The budget in this link no longer applies to this member.');
-    } else if (mayRaise(me, counter, person.team === me.team)) {
+    } else if (mayRaise(me, counter, person.team === me.team, budgets)) {
         raiseFor(counter, teamNote(person, budgets));
     } else {
         toast('You cannot raise this budget. An admin can.');

@@ -63,7 +63,7 @@ export async function memberPage(view) {
                 about: [tightestSentence(member, budgets),
                     can('manage') && h('div', 'An individual budget overrides the per-member default for the same models.')],
                 action: can('manage') && addButton('New budget', () => giveBudget(member), ''),
-            }, budgetsTable(budgets, { actionsOf: (budget) => budgetActions(me, member, budget) })),
+            }, budgetsTable(budgets, { actionsOf: (budget) => budgetActions(me, member, budget, budgets) })),
             accessCard(me, member),
             card({ title: 'Personal keys' }, personalKeysTable(keys, budgets, view, empty('No personal keys', 'Members create them on the My keys page.'))),
         ],

@@ -21,7 +21,8 @@ import { membersSeeCard } from './members-see.js';
 /** @import { Me, Member, Row, View } from '../../answers.ts' */
 /**
  * `month` is this month's spend, if it is known. `stopping` is the team's or the organisation's budget, if it stops the member's calls.
- * @typedef {Member & { month?: number, budget?: Row<'budget/members'>, stopping?: Row<'budget/list'> }} Spender
+ * `all` has the budgets that the reader sees.
+ * @typedef {Member & { month?: number, budget?: Row<'budget/members'>, stopping?: Row<'budget/list'>, all: Row<'budget/list'>[] }} Spender
  */
 
 const ROWS = 50;
@@ -69,17 +70,17 @@ async function withSpend(members) {
     const [counters, usage, all] = await Promise.all([
         getPages('budget/members', { after: members[0].member - 1 }, (rows) => Number(rows.at(-1)?.member) >= last).catch(asUnknown),
         getAll('usage', { by: 'member', month: 'this', partial: true }).catch(asUnknown),
-        getAll('budget/list').catch(asUnknown)]);
+        getAll('budget/list').catch(asUnknown).then((rows) => rows ?? [])]);
     const spent = usage && new Map(usage.map((row) => [row.member, row.spent_nanos]));
     return members.map((member) => {
         const own = counters?.rows.filter((row) => row.member === member.member) ?? [];
         const budgets = fullest(own.map((row) => ({ ...row, name: addressOf(member) })));
         const budget = budgets.find(isRefusing) ?? budgets.find(countsTheMonth) ?? budgets[0];
-        const stopping = stoppingBudget(member, all ?? []);
+        const stopping = stoppingBudget(member, all);
         if (budget && countsTheMonth(budget)) {
-            return { ...member, budget, stopping, month: budget.spent_nanos };
+            return { ...member, budget, stopping, all, month: budget.spent_nanos };
         }
-        return { ...member, budget, stopping, month: spent ? spent.get(member.member) ?? 0 : undefined };
+        return { ...member, budget, stopping, all, month: spent ? spent.get(member.member) ?? 0 : undefined };
     });
 }
 
@@ -97,12 +98,12 @@ function monthCell({ month, budget, stopping }) {
 
 /**
  * An admin raises the budget that refuses the member, which can be the team's or the organisation's.
- * A lead has Raise beside each member of the team.
+ * A lead has Raise beside each member of the team, if the team's budget allows it.
  * @param {Me} me @param {Spender} member
  */
-function raiseAction(me, { budget, stopping, team }) {
+function raiseAction(me, { budget, stopping, team, all }) {
     const isAdmin = canOf(me)('manage');
-    if (budget && mayRaise(me, budget, team === me.team) && (!isAdmin || isRefusing(budget) || budget.state === 'used_up')) {
+    if (budget && mayRaise(me, budget, team === me.team, all) && (!isAdmin || isRefusing(budget) || budget.state === 'used_up')) {
         return () => raiseFor(budget);
     }
     return isAdmin && stopping && (() => raiseBudget(stopping));

@@ -13,7 +13,7 @@ import { waysIn } from '../ui/ways.js';
 import { treeCard } from './child-keys.js';
 import { connectCard } from './connect-steps.js';
 import { EXPIRY, isCurrent, personalKeysTable } from './keys.js';
-import { budgetsOf, budgetsTable, tightestSentence } from './member-budgets.js';
+import { budgetsOf, budgetsTable, tightestSentence, whomToAsk } from './member-budgets.js';
 import { tryLink } from './try.js';
 
 /** @import { Answer, Me, View } from '../../answers.ts' */
@@ -44,7 +44,7 @@ export async function myKeysPage(view) {
         needsKey && steps,
         await treeCard(keys, budgets, view),
         card({
-            title: 'Budgets', about: ['A call must fit each one that applies to it. ', tightestSentence(me, budgets)],
+            title: 'Budgets', about: ['A call must fit each one that applies to it. ', tightestSentence(me, budgets), whomToAsk(me, budgets)],
             action: h('a', { href: link('usage', { member: `#${me.member}` }) }, 'My usage'),
         }, budgetsTable(budgets, { isMine: true })),
         card({

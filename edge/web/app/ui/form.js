@@ -105,7 +105,7 @@ const withLabel = (element, message) => message.replace(/^\w+(?=: expected)|^\w+
 /**
  * If send(values, changes) throws, the form shows why and keeps what was typed.
  * A form that edits a record sends only the changes. So it undoes nothing that others have set.
- * @param {{fields?: unknown, submit: string, style?: string, send: Function, cancel?: Function}} parts
+ * @param {{fields?: unknown, submit: string | Element, style?: string, send: Function, cancel?: Function}} parts
  */
 export function form({ fields, submit, style = 'primary', send, cancel }) {
     const problem = h('p.problem', { role: 'alert' });
@@ -131,6 +131,7 @@ export function form({ fields, submit, style = 'primary', send, cancel }) {
             await send(values, changesOf(values, atFirst));
         } catch (error) {
             problem.textContent = withLabel(element, error.message);
+            problem.scrollIntoView({ block: 'nearest' });
         }
         element.classList.remove('busy');
     }
@@ -152,7 +153,7 @@ export function dialog(title, about, content) {
 /**
  * A form in a dialog. done: the message afterwards, or a function that gets the answer of `send`.
  * needs: the right without which the dialog closes. By default it closes when any right is lost.
- * @param {{title: string, about?: unknown, fields?: unknown, submit: string, style?: string, send: Function, done: string | Function, needs?: string}} parts
+ * @param {{title: string, about?: unknown, fields?: unknown, submit: string | Element, style?: string, send: Function, done: string | Function, needs?: string}} parts
  */
 export function ask({ title, about, send, done, needs = '', ...rest }) {
     const element = dialog(title, about, form({
