@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Fuzzes TLS connections to a real HTTP server on loopback. If the first byte is even, the rest of
- * the input is sent raw, in place of a handshake. Otherwise a client completes a handshake, and
- * each line is a step: one byte for an enum step, one byte for a position, and a text. The steps run
- * once with TLS 1.2 and once with TLS 1.3.
+ * the input is sent raw, in place of a handshake. Otherwise a client completes a handshake as that
+ * byte says (enum opening), and the second byte is the position at which its records are split.
+ * Each line is then a step: one byte for an enum step, one byte for a position, and a text.
  *
  * - The handler gets exactly the bodies that the client has encrypted, however records are split.
  * - The handler gets no data from a corrupted record or from any later record.
@@ -14,6 +14,7 @@
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/http/server_tls.h"
+#include "proto/http/tls_session.h"
 #include "tests/fuzz/loopback.h"
 #include "tools/certs/certs.h"
 
@@ -22,6 +23,13 @@
 #include <sys/param.h>
 
 enum { STEPS_MAX = 16, HEAD_MAX = 64, TEXT_MAX = 4096, WAIT_MS = 10000 };
+
+/* After an input that has made the heap grow, libFuzzer searches the whole heap for leaks. That
+ * takes many times as long as the input, so the server's cache of sessions must be full soon. */
+enum { SESSIONS_MAX = 32 };
+
+/* The bits of the first byte. A full handshake takes much longer, so it needs several bits. */
+enum opening { OPENING_SHAKES = 0x01, OPENING_TLS_1_3 = 0x02, OPENING_FULL = 0x1c };
 
 enum step {
     STEP_TEAR,        /* Posts the text, and splits its TLS record at the position. */
@@ -40,7 +48,8 @@ static struct {
     int fd;
     bool disturbed; /* The server may have ended the connection. */
     SSL_CTX *context;
-    SSL *tls; /* It reads and writes memory. */
+    SSL *tls;                               /* It reads and writes memory. */
+    SSL_SESSION *session_1_2, *session_1_3; /* The newest ones. NULL: none yet. */
 } client;
 
 static void on_request(void *context, struct http_request *req)
@@ -72,16 +81,37 @@ static struct http_tls *new_certificate(void)
     return tls;
 }
 
+static SSL_SESSION **session_of(int version)
+{
+    if (version == TLS1_3_VERSION)
+        return &client.session_1_3;
+    return &client.session_1_2;
+}
+
+/* It keeps a copy, because OpenSSL does not resume a session whose connection has failed. */
+static int on_session(SSL *tls, SSL_SESSION *session)
+{
+    SSL_SESSION **kept = session_of(SSL_version(tls));
+    SSL_SESSION_free(*kept);
+    *kept = SSL_SESSION_dup(session);
+    return 0;
+}
+
 static void open_both(void)
 {
     struct http_config config;
     base_log_open("fuzz", BASE_LOG_ERROR);
     http_config_init(&config);
     config.tls = new_certificate();
+    SSL_CTX_sess_set_cache_size(config.tls->context, SESSIONS_MAX);
     config.handler.on_request = on_request;
     FUZZ_HOLDS(uv_loop_init(&loop) == 0 && http_server_new(&server, &loop, &config) == 0);
     client.context = SSL_CTX_new(TLS_client_method());
-    FUZZ_HOLDS(client.context != NULL);
+    /* The machine's openssl.cnf may prefer P-384, which takes ten times as long. */
+    FUZZ_HOLDS(client.context != NULL && SSL_CTX_set1_groups_list(client.context, "X25519:P-256"));
+    SSL_CTX_set_session_cache_mode(client.context,
+                                   SSL_SESS_CACHE_CLIENT | SSL_SESS_CACHE_NO_INTERNAL);
+    SSL_CTX_sess_set_new_cb(client.context, on_session);
 }
 
 static void send_raw(const void *bytes, size_t n)
@@ -108,24 +138,51 @@ static void send_records(size_t position, bool changes)
     send_raw(records + position, (size_t)n - position);
 }
 
-static void shake_hands(int version, size_t position)
+/* Returns whether the server had sent something. */
+static bool receive_records(void)
 {
+    char bytes[TEXT_MAX];
+    const ssize_t n = recv(client.fd, bytes, sizeof bytes, MSG_DONTWAIT);
+    if (n > 0)
+        FUZZ_HOLDS(BIO_write(SSL_get_rbio(client.tls), bytes, (int)n) == n);
+    return n > 0;
+}
+
+/* In TLS 1.3, the ticket for the next connection comes after the handshake. */
+static void take_ticket(void)
+{
+    char unused;
+    if (receive_records())
+        FUZZ_HOLDS(SSL_read(client.tls, &unused, 1) <= 0 && ERR_peek_error() == 0);
+}
+
+static void offer_session(const SSL_SESSION *session)
+{
+    if (session == NULL)
+        return;
+    SSL_SESSION *copy = SSL_SESSION_dup(session);
+    FUZZ_HOLDS(copy != NULL && SSL_set_session(client.tls, copy));
+    SSL_SESSION_free(copy);
+}
+
+static void shake_hands(uint8_t opening, size_t position)
+{
+    const int version = opening & OPENING_TLS_1_3 ? TLS1_3_VERSION : TLS1_2_VERSION;
     const uint64_t until_ms = uv_now(&loop) + WAIT_MS;
     client.tls = SSL_new(client.context);
     FUZZ_HOLDS(client.tls != NULL && SSL_set_max_proto_version(client.tls, version));
     SSL_set_bio(client.tls, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+    if ((opening & OPENING_FULL) != OPENING_FULL)
+        offer_session(*session_of(version));
     while (SSL_connect(client.tls) != 1) {
-        char bytes[TEXT_MAX];
         FUZZ_HOLDS(ERR_peek_error() == 0 && uv_now(&loop) < until_ms);
         send_records(position, false);
-        const ssize_t n = recv(client.fd, bytes, sizeof bytes, MSG_DONTWAIT);
-        if (n > 0)
-            FUZZ_HOLDS(BIO_write(SSL_get_rbio(client.tls), bytes, (int)n) == n);
-        else
+        if (!receive_records())
             loopback_run(&loop);
     }
     FUZZ_HOLDS(SSL_version(client.tls) == version);
     send_records(position, false);
+    take_ticket();
 }
 
 static void post(struct fuzz_source text, size_t position, bool changes)
@@ -184,29 +241,22 @@ static void take_steps(struct fuzz_source s)
     }
 }
 
-static void run_connection(struct fuzz_source s, int version)
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
+    struct fuzz_source s = {data, n};
+    if (server == NULL)
+        open_both();
     client.fd = loopback_dial(http_server_port(server));
     client.disturbed = false;
-    const uint8_t first = fuzz_byte(&s);
-    if (first % 2 == 0) {
-        send_raw(s.p, s.n);
-    } else {
-        shake_hands(version, first / 2);
+    const uint8_t opening = fuzz_byte(&s);
+    if (opening & OPENING_SHAKES) {
+        shake_hands(opening, fuzz_byte(&s));
         take_steps(s);
         SSL_free(client.tls);
+    } else {
+        send_raw(s.p, s.n);
     }
     loopback_leave(client.fd, &loop, server);
     base_buf_close(&expected);
-}
-
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
-{
-    const struct fuzz_source s = {data, n};
-    if (server == NULL)
-        open_both();
-    run_connection(s, TLS1_3_VERSION);
-    if (n > 0 && data[0] % 2 == 1)
-        run_connection(s, TLS1_2_VERSION);
     return 0;
 }
