@@ -149,6 +149,8 @@ int handover_ask(struct handover_successor *s, const char *identity, char error[
         return leave_to_sighup("the running edge is older than 0.24.0, or has a wrapper");
     (void)handover_send(s->channel, HANDOVER_ASK, identity, -1); /* A refusal may wait already. */
     while (handover_receive(s->channel, &m)) {
+        if (m.fd >= 0 && m.kind != HANDOVER_LISTENER && m.kind != HANDOVER_OLD)
+            (void)close(m.fd);
         switch (m.kind) {
         case HANDOVER_UNCHANGED:
             return 0;
@@ -171,8 +173,7 @@ int handover_ask(struct handover_successor *s, const char *identity, char error[
             base_log(BASE_LOG_INFO, "taking_over", BASE_I("old_pid", s->incumbent), NULL);
             return 1;
         default:
-            if (m.fd >= 0)
-                (void)close(m.fd);
+            break;
         }
     }
     (void)snprintf(error, BASE_CONF_ERROR, "the running edge has ended, or does not answer");
