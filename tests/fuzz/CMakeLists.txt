@@ -74,6 +74,9 @@ function(hf_fuzz_wrap name)
     endif()
 endfunction()
 
+hf_fuzz_wrap(ahead files_path pread __pread_chk)
+hf_fuzz(handover holdfast_edge)
+hf_fuzz_wrap(handover usleep base_log http_listeners_inherit http_listeners_copy)
 hf_fuzz(stripe holdfast_edge)
 hf_fuzz_wrap(stripe http_request_body http_request_header admin_call_reply admin_call_fail
              billing_wake stripe_send)
@@ -108,8 +111,9 @@ hf_fuzz_wrap(relay http_begin http_write http_end http_abort http_reply http_rep
              exchange_skip_unsuited fetch_was_sent)
 
 # A whole worker, with the tests' ledger and without outbound connections: edge/rig.h.
-add_library(fuzz_edge_rig OBJECT edge/exact_head.c edge/provider.c edge/rig.c ../unit/test_ledger.c)
-target_link_libraries(fuzz_edge_rig PUBLIC holdfast_edge holdfast_core)
+add_library(fuzz_edge_rig OBJECT edge/exact_head.c edge/notes.c edge/provider.c edge/rig.c
+                                 ../unit/test_ledger.c)
+target_link_libraries(fuzz_edge_rig PUBLIC holdfast_edge holdfast_attention holdfast_core)
 
 # An input of these targets takes milliseconds, so ctest runs fewer mutations.
 function(hf_fuzz_slow)
@@ -119,7 +123,7 @@ endfunction()
 hf_fuzz_slow(edge fuzz_edge_rig)
 hf_fuzz_wrap(edge fetch_start fetch_free fetch_call_withdraw fetch_pause fetch_silent_ms
              fetch_was_sent fetch_body_sent http_server_new http_request_path http_request_query
-             http_request_header http_request_header_at edge_memo_scan)
+             http_request_header http_request_header_at edge_memo_scan ledger_client_query)
 hf_fuzz_slow(tls holdfast_https holdfast_certs hf::openssl)
 
 add_library(fuzz_message_json STATIC message_json.c)

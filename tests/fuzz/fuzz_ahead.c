@@ -2,13 +2,19 @@
  * The reader of the write-ahead file. The input chooses frames, which get valid checksums, and then
  * overwrites parts of the file. The reader returns only consecutive entries, returns every entry
  * before the first change, and never takes a changed frame before an intact one for the log's end.
+ *
+ * The input can also make blocks unreadable. A read then fails if such a block may hide a frame.
+ * Other unreadable blocks change nothing in the result.
  */
 #include "ledger/store/ahead_file.h"
 #include "ledger/store/checksum.h"
+#include "ledger/store/files.h"
 #include "proto/base/bytes.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/fuzz/wrap.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 enum {
     FILE_BYTES = 8 * AHEAD_BLOCK,
@@ -19,8 +25,43 @@ enum {
     HEAD_SUM_AT = 28,
 };
 
+enum change { CHANGE_BYTES, CHANGE_AND_SEAL, CHANGE_TO_UNREADABLE, CHANGES };
+
 static const struct ahead_cursor start = {
     .generation = UINT64_C(0x9e3779b97f4a7c15), .index = FIRST_INDEX - 1, .term = 1};
+
+/* The disk has these FILE_BYTES, and then zeros. */
+static struct {
+    const uint8_t *bytes;
+    unsigned unreadable; /* One bit for each of the first blocks. */
+} disk;
+
+WRAP(const char *, files_path, const char *dir, const char *name, char out[PATH_MAX])
+{
+    return "/dev/null";
+}
+
+WRAP(ssize_t, pread, int fd, void *out, size_t n, off_t offset)
+{
+    const size_t at = (size_t)offset;
+    for (size_t block = at / AHEAD_BLOCK; block < FRAMES_MAX; block++) {
+        if (block * AHEAD_BLOCK < at + n && (disk.unreadable >> block & 1)) {
+            errno = EIO;
+            return -1;
+        }
+    }
+    memset(out, 0, n);
+    if (at < FILE_BYTES)
+        memcpy(out, disk.bytes + at, MIN(n, FILE_BYTES - at));
+    return (ssize_t)n;
+}
+
+/* With _FORTIFY_SOURCE, the reader may call this function instead. */
+WRAP(ssize_t, __pread_chk, int fd, void *out, size_t n, off_t offset, size_t room)
+{
+    FUZZ_HOLDS(n <= room);
+    return __wrap_pread(fd, out, n, offset);
+}
 
 /* Each frame has one entry. Returns their number, and sets the offset of each frame and the end. */
 static unsigned write_frames(struct fuzz_source *s, uint8_t *file, size_t offsets[FRAMES_MAX + 1])
@@ -58,16 +99,51 @@ static bool overwrite(struct fuzz_source *s, uint8_t *file)
     bool has_sealed = false;
     while (s->n > 0) {
         size_t n;
-        const bool seals = fuzz_byte(s) % 2;
+        const enum change change = fuzz_byte(s) % CHANGES;
         const size_t offset = fuzz_number(s, 2) % FILE_BYTES;
+        if (change == CHANGE_TO_UNREADABLE) {
+            disk.unreadable |= 1U << offset / AHEAD_BLOCK;
+            continue;
+        }
         const uint8_t *bytes = fuzz_piece(s, FILE_BYTES - offset, &n);
         memcpy(file + offset, bytes, n);
-        if (seals) {
+        if (change == CHANGE_AND_SEAL) {
             seal(file, offset / AHEAD_BLOCK * AHEAD_BLOCK);
             has_sealed = true;
         }
     }
     return has_sealed;
+}
+
+/* Returns whether the read has succeeded, and sets the number of entries that it has found. */
+static bool read_disk(const uint8_t *file, unsigned *entries)
+{
+    struct ahead_cursor at = start;
+    struct log_page page;
+    struct store_why why;
+    disk.bytes = file;
+    log_page_init(&page);
+    const int rv = ahead_file_read("data", &at, &page, &why);
+    FUZZ_HOLDS(rv == 0 || rv == -EUCLEAN);
+    FUZZ_HOLDS(at.index == start.index + page.n);
+    *entries = page.n;
+    log_page_close(&page);
+    return rv == 0;
+}
+
+/* The block at `end`, after the last frame, could have had a further frame. A frame whose
+ * unreadable block had only zeros still matches its checksum. */
+static void check_unreadable(const uint8_t *file, bool is_changed, unsigned frames, size_t end)
+{
+    unsigned entries;
+    const bool is_read = read_disk(file, &entries);
+    if (is_changed)
+        return;
+    const unsigned last = 1U << end / AHEAD_BLOCK;
+    if (is_read)
+        FUZZ_HOLDS(entries == frames && (disk.unreadable & last) == 0);
+    else
+        FUZZ_HOLDS(disk.unreadable % (2 * last) != 0);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
@@ -78,7 +154,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     FUZZ_HOLDS(written);
     const unsigned frames = write_frames(&s, written, offsets);
     uint8_t *file = fuzz_copy(written, FILE_BYTES);
+    disk.unreadable = 0;
     const bool has_sealed = overwrite(&s, file);
+    if (disk.unreadable != 0)
+        check_unreadable(file, memcmp(file, written, FILE_BYTES) != 0, frames, offsets[frames]);
 
     struct ahead_cursor at = start;
     struct log_page page;

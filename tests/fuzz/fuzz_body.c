@@ -5,9 +5,11 @@
  * - A request is either refused with a cause, or parsed and edited for the provider.
  * - The edited body parses as the same call, with a limit on its output tokens.
  * - On each route of routes.h, the provider and its token counter get valid JSON.
+ * - A customer from safety_identifier is a valid name.
  * - No response or event gives negative usage.
  */
 #include "edge/cost/density.h"
+#include "edge/dialect/body.h"
 #include "edge/dialect/cloud.h"
 #include "edge/dialect/counter.h"
 #include "edge/dialect/hosts.h"
@@ -145,6 +147,13 @@ static void lifted(char *text, size_t n)
     yyjson_doc_free(plain);
 }
 
+static void name_customer(const struct edge_call *call)
+{
+    char name[PROTO_NAME_MAX + 1];
+    edge_body_safety_identifier(call, name);
+    FUZZ_HOLDS(proto_utf8_clean(proto_str_of(name)));
+}
+
 static void request(const struct edge_dialect *dialect, const uint8_t *p, size_t n, bool renamed)
 {
     const struct edge_provider provider = {.kind =
@@ -167,6 +176,7 @@ static void request(const struct edge_dialect *dialect, const uint8_t *p, size_t
         else if (base_buf_len(&out) > 0)
             forwarded(&call, &route, max_output, &out);
         prefixes(&call);
+        name_customer(&call);
         if (dialect->media != NULL) { /* `points` has no price for a search. */
             FUZZ_HOLDS(edge_media_fit(&call, &route, points, 2) || dialect == &edge_dialect_search);
             FUZZ_HOLDS(call.extra_output >= 0);

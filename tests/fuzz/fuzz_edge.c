@@ -6,6 +6,9 @@
  *
  *     {"model":"tiny", ...}
  *
+ * In place of a request, "switch" sends the later requests to another edge. Any bytes after that
+ * word damage the notes through which the two edges share what they know (rig_notes_damage).
+ *
  * - No connection ends without a response.
  * - No response has status 500, invalid JSON, or the provider's key.
  * - The ledger can decode every command.
@@ -191,8 +194,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
         memset(long_text, ' ', LONG_BYTES);
     memset(&learnt, 0, sizeof learnt);
     rig_begin();
-    for (unsigned i = 0; i < REQUESTS_MAX && rest.n > 0; i++)
-        ask(take_until(&rest, "\n====\n"), knows_provider_key);
+    for (unsigned i = 0; i < REQUESTS_MAX && rest.n > 0; i++) {
+        struct proto_str text = take_until(&rest, "\n====\n");
+        if (proto_str_starts_with(text, "switch")) {
+            (void)take_until(&text, "switch");
+            rig_switch_edge();
+            rig_notes_damage(text);
+        } else {
+            ask(text, knows_provider_key);
+        }
+    }
     rig_end();
     return 0;
 }

@@ -2,9 +2,11 @@
  * Gemini's API, and the paths that name a model. The first byte chooses an action. The rest is used as:
  *   a path      the model that it names reaches the provider as one segment of the path
  *   a request   it is refused with a cause. Or it keeps its bound when it is edited, and stays a
- *               request with redactions and a prompt
+ *               request with redactions and a prompt. The counter of embeddings gets valid JSON
  *   an answer   as a whole and as events, a line each: no token is lost or negative
  */
+#include "edge/dialect/counted_content.h"
+#include "edge/dialect/embeddings.h"
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/path.h"
 #include "edge/dialect/prefix.h"
@@ -75,6 +77,19 @@ static void guard(const struct edge_call *call)
     base_buf_close(&out);
 }
 
+static void count_embeddings(struct proto_str body)
+{
+    struct base_buf out = {0};
+    int64_t texts;
+    if (edge_buf_put(&out, "{") && edge_counted_embeddings_write(body, &out, &texts) &&
+        edge_buf_put(&out, "}")) {
+        yyjson_doc *doc = edge_json_parse(base_buf_at(&out), base_buf_len(&out));
+        FUZZ_HOLDS(doc != NULL && texts > 0);
+        yyjson_doc_free(doc);
+    }
+    base_buf_close(&out);
+}
+
 static void as_request(const struct edge_dialect *dialect, const struct edge_route *route,
                        struct proto_str body)
 {
@@ -97,6 +112,8 @@ static void as_request(const struct edge_dialect *dialect, const struct edge_rou
         edge_call_fit(&call, route, "m", 1000, max_output);
         FUZZ_HOLDS((int64_t)body.n + call.input_tokens > 0);
         guard(&call);
+        if (edge_call_embeds_text(&call))
+            count_embeddings(body);
     } else {
         yyjson_doc *doc = yyjson_read(shown, dialect->error(&error, shown, sizeof shown), 0);
         FUZZ_HOLDS(error.status == 400 && doc != NULL);

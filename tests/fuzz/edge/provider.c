@@ -19,8 +19,11 @@ static const struct response {
     {"okens" /* the counters of all APIs */,
      "{\"input_tokens\":3,\"totalTokens\":3,\"inputTokens\":3}"},
     {"/responses", "{\"id\":\"resp_1\",\"object\":\"response\",\"status\":\"completed\",\"output\":"
-                   "[{\"id\":\"msg_1\",\"type\":\"message\",\"content\":[]}],"
+                   "[{\"id\":\"msg_1\",\"type\":\"message\",\"content\":[]},"
+                   "{\"id\":\"ws_1\",\"type\":\"web_search_call\"}],"
                    "\"usage\":{\"input_tokens\":3,\"output_tokens\":1}}"},
+    {"/interactions", "{\"id\":\"v1_a\",\"status\":\"completed\",\"steps\":[],"
+                      "\"usage\":{\"total_input_tokens\":3,\"total_output_tokens\":1}}"},
     {"completions", "{\"choices\":[{\"message\":{\"content\":\"<EMAIL_1>\"},\"finish_reason\":"
                     "\"stop\"}],\"usage\":{\"prompt_tokens\":3,\"completion_tokens\":1}}"},
     {"Content", "{\"candidates\":[{\"finishReason\":\"STOP\"}],"

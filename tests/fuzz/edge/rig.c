@@ -17,6 +17,7 @@
 
 struct edge_rig rig;
 static struct edge_config *config;
+static struct edge_billed *bills[2]; /* The tables of two edges. */
 
 /* ---- the configuration ---- */
 
@@ -32,6 +33,7 @@ static const char edge_conf[] = "[edge]\n"
                                 "listen = 127.0.0.1:0\n"
                                 "max_body = 1048576\n"
                                 "litellm_routes = true\n"
+                                "read_client_ids = true\n"
                                 "foreign_keys = hex.key\n"
                                 "providers_key = hex.key\n"
                                 "trusted_proxies = 127.0.0.0/8\n"
@@ -60,6 +62,13 @@ static const char edge_conf[] = "[edge]\n"
                                 "base_url = http://127.0.0.1:1/v1\n"
                                 "api_key_file = provider.key\n"
                                 "pass_headers = x-title\n"
+                                "[provider keyed]\n"
+                                "kind = gemini\n"
+                                "base_url = http://127.0.0.1:1/v1beta/openai\n"
+                                "api_key_file = provider.key\n"
+                                "[route stores]\n"
+                                "provider = keyed\n"
+                                "price_model = tiny\n"
                                 "[route *]\n"
                                 "provider = mock\n"
                                 "price_model = tiny\n"
@@ -147,10 +156,15 @@ static void open_worker(void)
     const struct edge_document empty = {.text = ""};
     char error[BASE_CONF_ERROR];
     struct edge_merged *merged;
+    for (size_t i = 0; i < sizeof bills / sizeof *bills; i++) {
+        bills[i] = edge_billed_new(1);
+        FUZZ_HOLDS(bills[i] != NULL);
+        edge_billed_share(bills[i], &config->providers_key);
+    }
     expect_success(edge_document_merge(&empty, &config->targets, &merged, error), error);
     struct edge_generation *generation = edge_generation_merged(config, merged, NULL, 1);
     expect_success(edge_worker_new(&worker, config, generation, NULL, edge_metrics_new(0),
-                                   edge_refusals_new(), edge_billed_new(1), 0, error),
+                                   edge_refusals_new(), bills[0], 0, error),
                    error);
     edge_shared_init(&shared);
     edge_worker_share(worker, &shared, false);
@@ -191,10 +205,11 @@ static void make_service(const char *name, uint32_t rights, const char *token)
     test_ledger_do(&c);
 }
 
-/* The catalogue has one model, with a context window and a price for every unit. */
+/* The catalogue has one model, with a context window and a price for every unit. Google's Maps
+ * has a row of its own. */
 static void import_prices(void)
 {
-    uint8_t row[1024];
+    uint8_t row[2048];
     struct proto_writer w = proto_writer_over(row, sizeof row);
     struct proto_price p = {
         .model = proto_str_of("tiny"), .max_input = 200000, .max_output = 16384};
@@ -202,11 +217,13 @@ static void import_prices(void)
         p.points.e[p.points.n++] =
             (struct proto_point){.unit = (uint8_t)unit, .price = INT64_C(1000000000000)};
     proto_price_put(&w, &p);
+    p.model = proto_str_of("tiny@maps");
+    proto_price_put(&w, &p);
     struct proto_command c = {.head.kind = PROTO_CMD_price_import};
     c.body.price_import = (struct proto_price_import){.version = 1,
                                                       .source = proto_str_of("fuzz"),
                                                       .first = 1,
-                                                      .count = 1,
+                                                      .count = 2,
                                                       .last = true,
                                                       .rows = {(const char *)row, (uint32_t)w.n}};
     test_ledger_do(&c);
@@ -240,13 +257,18 @@ void rig_begin(void)
         open_worker();
 }
 
+void rig_switch_edge(void)
+{
+    rig.ctx->billed = rig.ctx->billed == bills[0] ? bills[1] : bills[0];
+}
+
 void rig_run(void)
 {
     for (;;) {
         loopback_run(rig.ctx->loop);
         if (edge_checker_count(rig.ctx->checker) + edge_checker_count(rig.ctx->aside) > 0)
             (void)uv_run(rig.ctx->loop, UV_RUN_ONCE);
-        else if (!rig_provider_answer())
+        else if (!rig_notes_answer() && !rig_provider_answer())
             return;
     }
 }
@@ -257,6 +279,7 @@ void rig_end(void)
         (void)uv_run(rig.ctx->loop, UV_RUN_ONCE);
         rig_run();
     }
+    rig_notes_damage(proto_str_of(""));
     test_ledger_close();
     rig_free_copies();
 }

@@ -28,6 +28,15 @@ void rig_run(void);
 /* Waits until every call has ended and is settled, and frees the ledger. */
 void rig_end(void);
 
+/* Makes the worker act as the other of two edges, which has its own bills and sizes. */
+void rig_switch_edge(void);
+
+/* Answers one request about turn notes. Returns false if none waits. */
+bool rig_notes_answer(void);
+/* Damages all later answers about notes. Each change has two bytes for a position, and one byte
+ * with the bits to flip. The text must live until rig_end. */
+void rig_notes_damage(struct proto_str changes);
+
 /* Answers one call that waits for a provider. Returns false if none waits. */
 bool rig_provider_answer(void);
 
