@@ -274,7 +274,7 @@ test('F33_a_missing_or_replaced_vault_is_told', async () => {
         assert.deepEqual((await cluster.tryCtl(...line.split(' '))).json, { error: { code: 'usage', message: '--out FILE is missing' } });
     }
     const replace = async (flag) => (await cluster.ctl('vault', 'replace', flag, vault, '--reason', 'lost')).notice;
-    assert.match(await replace('--out'), /edges\ninvite all members again.*restarts at zero\n.*removal revokes its personal keys/);
+    assert.match(await replace('--out'), /edges; restart one that cannot hand over\ninvite all members again.*restarts at zero\n.*removal revokes its personal keys/);
     assert.match(await replace('--from'), /only for a new key\ninvite all members again/);
     assert.match((await asOperator('vault', 'replace', '--out', vault, '--reason', 'again')).stderr, /File exists/);
     assert.match((await tenant.ctl('member', 'list')).notice, /sealed with another vault.key/);
