@@ -22,6 +22,8 @@ const STEPS = 80;
 const stays = (value) => `${value}x${STEPS}`;
 const becomes = (value) => `0 0 ${stays(value)}`;
 const grows = (step, from = 0) => `${from}+${step}x${STEPS}`;
+const ABSENT = '_';
+const LITTLE_SPACE = { 'follower disk_bytes': stays(1e11), 'follower disk_free_bytes': stays(9e9) };
 
 /**
  * Each case is [the rule that fires, changes, the minute at which it is judged]. A key of `changes` is a
@@ -56,9 +58,11 @@ const CASES = [
     ['NodeStuck', { 'follower applied_index': stays(7) }],
     ['ClockOff', { 'leader peer_clock_offset_seconds': becomes(-0.3) }],
     ['ClockOff', { 'follower clock_out_of_bound': becomes(1) }],
-    ['DiskFillsUp', { 'follower room_short': stays(1) }, 11],
     ['DiskFillsUp', { 'follower disk_filling': stays(1) }, 11],
     ['DiskFillsUp', { 'follower (disk_filling|room_short)': stays(1) }, 11],
+    // Nodes before 0.24.0 have no disk_filling.
+    ['DiskFillsUp', { 'follower disk_filling': ABSENT, 'follower room_short': stays(1) }, 11],
+    ['DiskFillsUp', { 'follower disk_filling': ABSENT, ...LITTLE_SPACE }, 11],
     ['CertificateEnds', { 'follower certificate_remaining.*peer': stays(86400) }, 11],
     ['CertificateEnds', { 'edge certificate_remaining.*ledger"': stays(86400) }, 11],
     ['ReloadFailed', { 'follower reload_failed': becomes(1) }],
@@ -197,6 +201,7 @@ test('F48_each_alert_rule_fires_in_its_case_and_none_on_a_healthy_cluster', { sk
         ['', over(await count(60, { mock_status: '400' }), grows)], // These errors are the client's.
         ['', over(await count(1, { mock_status: '500' }), becomes)],
         ['', over(await count(60, { mock_status: '500' }, 'flat', 5), grows)], // Less than a tenth fail.
+        ['', LITTLE_SPACE, 11], // The node finds that this is enough.
         ...CASES,
     ];
     for (const [rules, metadata, model] of FAILURES) {

@@ -135,8 +135,8 @@ groups:
         annotations:
           summary: "Clocks of ledger nodes differ ({{ $labels.instance }}): fix the time source"
       - alert: HoldfastDiskFillsUp
-        # The node decides, as it does for 'holdfastctl status'. The second half is for nodes before 0.24.0.
-        expr: holdfast_ledger_disk_filling == 1 or holdfast_ledger_room_short == 1
+        # The node decides, as it does for 'holdfastctl status'. The rest is for nodes before 0.24.0, which lack that metric.
+        expr: holdfast_ledger_disk_filling == 1 or ((holdfast_ledger_room_short == 1 or holdfast_ledger_disk_free_bytes < 0.1 * holdfast_ledger_disk_bytes) unless holdfast_ledger_disk_filling)
         for: 10m
         labels: {severity: warning}
         annotations:
