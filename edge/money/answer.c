@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/money/answer.h"
 
+#include "edge/dialect/counter.h"
+
 #include <sys/param.h>
 
 enum {
@@ -166,4 +168,12 @@ bool edge_answer_has_input(const struct edge_try *t, const struct edge_answer *a
     struct proto_units units;
     edge_usage_units(&a->meter->usage, &units);
     return !edge_answer_lacks_input(t, a, &units);
+}
+
+bool edge_count_is_exact(const struct edge_try *t)
+{
+    if (t->count.tokens == 0)
+        return false;
+    const struct edge_token_counter *counter = edge_counter_of(t->call, t->route);
+    return counter == NULL || !counter->is_partial;
 }

@@ -60,6 +60,9 @@ bool edge_answer_lacks_cache(const struct edge_try *t, const struct edge_answer 
 bool edge_answer_is_reported(const struct edge_try *t, const struct edge_answer *a);
 /* Returns whether the reports so far tell the input. */
 bool edge_answer_has_input(const struct edge_try *t, const struct edge_answer *a);
+/* Returns whether the try has a count of its whole request. A partial count has a token for each
+ * other byte, so an estimate may be nearer to the bill. */
+bool edge_count_is_exact(const struct edge_try *t);
 
 /* Returns whether the report shows that the answer has ended well below its output bound. Providers
  * also name that bound as the reason if the context window is full. */

@@ -11,7 +11,6 @@
 #include "edge/dialect/counter.h"
 #include "edge/dialect/embeddings.h"
 #include "edge/money/broken.h"
-#include "edge/money/count.h"
 #include "edge/money/error.h"
 #include "edge/money/floor.h"
 #include "edge/money/others.h"

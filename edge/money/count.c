@@ -6,7 +6,6 @@
  */
 #include "edge/money/count.h"
 
-#include "edge/dialect/counter.h"
 #include "edge/dialect/embeddings.h"
 #include "edge/money/hold.h"
 #include "proto/base/bytes.h"
@@ -53,14 +52,6 @@ void edge_counts_take(struct edge_counts *counts, int64_t tokens)
     CHECK(counts->under_way);
     counts->asked[counts->n - 1].tokens = tokens;
     counts->under_way = false;
-}
-
-bool edge_count_is_exact(const struct edge_try *t)
-{
-    if (t->count.tokens == 0)
-        return false;
-    const struct edge_token_counter *counter = edge_counter_of(t->call, t->route);
-    return counter == NULL || !counter->is_partial;
 }
 
 bool edge_count_is_wanted(const struct edge_try *t, const struct edge_answer *a)

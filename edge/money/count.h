@@ -40,9 +40,6 @@ void edge_counts_begin(struct edge_counts *counts, const struct edge_try *t);
 /* Takes that target's answer. */
 void edge_counts_take(struct edge_counts *counts, int64_t tokens);
 
-/* Returns whether the try has a count of its whole request. A partial count has a token for each
- * other byte, so an estimate may be nearer to the bill. */
-bool edge_count_is_exact(const struct edge_try *t);
 /* Returns whether a count would tell more about a call that was sent. */
 bool edge_count_is_wanted(const struct edge_try *t, const struct edge_answer *a);
 

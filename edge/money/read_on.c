@@ -3,7 +3,6 @@
 
 #include "edge/dialect/counter.h"
 #include "edge/money/broken.h"
-#include "edge/money/count.h"
 
 #include <sys/param.h>
 
