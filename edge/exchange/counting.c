@@ -77,3 +77,13 @@ bool exchange_count_late(struct edge_exchange *x)
     exchange_counter_close(&x->counter);
     return false;
 }
+
+/* A provider that drops calls may have a counter that hangs, and a failover follows the charge. Only
+ * a count that tells the whole input is worth a long wait of the client. */
+uint64_t exchange_count_due_ms(const struct edge_exchange *x)
+{
+    const struct edge_try t = exchange_try(x);
+    if (x->client_gone || edge_count_tells_all(&t))
+        return 0;
+    return uv_now(x->ctx->loop) + EXCHANGE_COUNT_BRIEF_MS;
+}

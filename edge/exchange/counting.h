@@ -13,5 +13,8 @@ enum exchange_state exchange_count(struct edge_exchange *x);
 enum exchange_state exchange_count_again(struct edge_exchange *x);
 /* Starts the count of a call that was sent. Returns whether it is under way. */
 bool exchange_count_late(struct edge_exchange *x);
+/* Returns when a charge that begins to wait for its count goes on without it. 0: the count keeps its
+ * own deadline. */
+uint64_t exchange_count_due_ms(const struct edge_exchange *x);
 
 #endif

@@ -181,10 +181,12 @@ static enum exchange_state follow(struct edge_exchange *x, enum edge_action_kind
 {
     if (action == EDGE_DO_settle)
         return exchange_settle(x, on_settled);
-    if (x->money.state == EDGE_IS_counting_late)
+    if (x->money.state == EDGE_IS_counting_late) {
         exchange_note_charge(x);
-    else if (x->state == EX_SETTLE) /* The charge does not wait for a count that is under way. */
+        x->until_ms = exchange_count_due_ms(x);
+    } else if (x->state == EX_SETTLE) { /* The charge does not wait for a count under way. */
         exchange_counter_close(&x->counter);
+    }
     return exchange_state_for(x, action);
 }
 
@@ -224,7 +226,17 @@ static void on_extended(void *arg, const struct ledger_answer *a)
 static enum exchange_state counted(struct edge_exchange *x, int64_t tokens)
 {
     const struct edge_event event = {.kind = EDGE_ON_counted, .counted_tokens = tokens};
+    if (x->money.state == EDGE_IS_counting_late)
+        x->until_ms = 0;
     return follow(x, exchange_start_action(x, exchange_tell(x, &event)));
+}
+
+/* A count that is still under way fails. */
+static enum exchange_state end_count(struct edge_exchange *x)
+{
+    if (x->reply.fetch == NULL)
+        x->counter.waited_ms += uv_now(x->ctx->loop) - x->counter.since_ms;
+    return counted(x, exchange_counter_take(&x->counter, x->request.route, x->ctx->metrics));
 }
 
 static void on_counted(void *arg, struct fetch_call *call)
@@ -234,10 +246,7 @@ static void on_counted(void *arg, struct fetch_call *call)
     (void)call; /* that of x->counter */
     if (x->state == EX_COUNT && exchange_counter_pause(&x->counter, now_ms, &x->until_ms))
         return;
-    if (x->reply.fetch == NULL)
-        x->counter.waited_ms += now_ms - x->counter.since_ms;
-    const enum exchange_state next =
-        counted(x, exchange_counter_take(&x->counter, x->request.route, x->ctx->metrics));
+    const enum exchange_state next = end_count(x);
     if (x->state == EX_COUNT || x->state == EX_SETTLE)
         run(x, next);
 }
@@ -535,6 +544,8 @@ static enum exchange_state time_is_up(struct edge_exchange *x)
                                                                      : EDGE_ON_time);
     if (x->state == EX_COUNT)
         return exchange_count_again(x);
+    if (x->money.state == EDGE_IS_counting_late)
+        return end_count(x);
     return x->state == EX_RELAY ? exchange_stop(x) : exchange_settle_late(x);
 }
 

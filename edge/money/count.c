@@ -54,6 +54,13 @@ void edge_counts_take(struct edge_counts *counts, int64_t tokens)
     counts->under_way = false;
 }
 
+bool edge_count_tells_all(const struct edge_try *t)
+{
+    return t->call->parts.hosted == 0 && t->bound->stored_tokens == 0 &&
+           t->upstream->schema != EDGE_SCHEMA_CHAT &&
+           t->upstream->schema != EDGE_SCHEMA_INTERACTIONS && !edge_call_embeds_text(t->call);
+}
+
 bool edge_count_is_wanted(const struct edge_try *t, const struct edge_answer *a)
 {
     const int64_t countable = t->bound->round_input - edge_bound_beside_count(t->bound, t->call);

@@ -40,6 +40,8 @@ void edge_counts_begin(struct edge_counts *counts, const struct edge_try *t);
 /* Takes that target's answer. */
 void edge_counts_take(struct edge_counts *counts, int64_t tokens);
 
+/* Returns whether the call's own API has a counter, whose count is all of the call's input. */
+bool edge_count_tells_all(const struct edge_try *t);
 /* Returns whether a count would tell more about a call that was sent. */
 bool edge_count_is_wanted(const struct edge_try *t, const struct edge_answer *a);
 

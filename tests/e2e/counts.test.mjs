@@ -12,7 +12,9 @@ import { until } from './lib/wait.mjs';
 const provider = {}; // Each test sets `count` and `generate`.
 const cluster = await startScripted({ after },
     (body, response) => (response.req.url.endsWith('_tokens') ? provider.count(response) : provider.generate(response, body)),
-    ['', '', 'settle_wait_ms = 1'], ['--plain-http'], 'count_input = all');
+    ['', '', 'settle_wait_ms = 1'], ['--plain-http'], 'count_input = all\nretry_unknown = true',
+    '[provider spare]\nbase_url = $URL\n[route pair]\nprovider = mock\nprice_model = big\n'
+    + '[target pair spare]\npriority = 2\nupstream_model = spare\nprice_model = big');
 
 const events = (...list) => list.map((event) => `event: ${event.type}\ndata: ${JSON.stringify(event)}\n\n`).join('');
 const holds = async (edge, event) => Number(new RegExp(`^holdfast_edge_holds_total{event="${event}"} (\\d+)`, 'm').exec(await metricsOf(cluster, edge))[1]);
@@ -124,6 +126,45 @@ test('F84_a_client_that_leaves_during_the_count_pays_nothing', async () => {
     await assert.rejects(call('messages', { ...STREAMS.messages.body, max_tokens: 500 }, client), { name: 'AbortError' });
     await closed;
     assert.equal((await org.quiet()).usage_nanos, 0);
+});
+
+// A counter has ten seconds. The provider drops each call, except at the spare target.
+test('a counter that hangs delays neither a failover nor the end of a broken chat for long', async () => {
+    const { org, call } = await orgWith('outage', '5');
+    const chat = { model: 'pair', max_tokens: 100, messages: [{ role: 'user', content: TEXT }] };
+    let asked = 0;
+    provider.count = (response) => {
+        asked++;
+        return once(response, 'close');
+    };
+    provider.generate = (response, { model, stream }) => {
+        if (model === 'spare') {
+            return { choices: [], usage: { prompt_tokens: 4000, completion_tokens: 1 } };
+        }
+        if (!stream) {
+            return void response.destroy();
+        }
+        response.writeHead(200, { 'content-type': 'text/event-stream' });
+        return void response.write('data: {"choices":[{"index":0,"delta":{"content":"a"}}]}\n\n', () => response.destroy());
+    };
+    const began = performance.now();
+    const [whole, stream] = await Promise.all([call('chat/completions', chat), call('chat/completions', { ...chat, stream: true })]);
+    assert.match(await stream.text(), /"content":"a"[^]*"error"/);
+    assert.deepEqual([whole.status, asked], [200, 2]);
+    assert.ok(performance.now() - began < 8000);
+    assert.ok((await org.quiet()).usage_nanos > 4001 * PRICE.input);
+});
+
+test('a broken stream waits for a slow count of its whole request', async () => {
+    const { org, call } = await orgWith('slow', '5');
+    provider.count = () => pause(1500, USAGE);
+    provider.generate = (response) => {
+        response.writeHead(200, { 'content-type': 'text/event-stream' });
+        response.write(STREAMS.responses.words(1), () => response.destroy());
+    };
+    await (await call('responses', { ...STREAMS.responses.body, max_output_tokens: 100 })).text();
+    const { usage_nanos: charged } = await org.quiet();
+    assert.ok(charged >= 4000 * PRICE.input && charged < 5000 * PRICE.input, `${charged}`);
 });
 
 test('F84_the_hold_for_a_count_is_listed_with_its_reason', async () => {

@@ -119,9 +119,12 @@ int64_t exchange_counter_take(struct exchange_counter *c, const struct edge_rout
         tokens += route->input_overhead_tokens;
         edge_metrics_hold(metrics, EDGE_HOLD_COUNTED);
     } else {
+        const char *why = q->fetch->why;
+        if (q->fetch->end == FETCH_RUNNING && !q->fetch->timed_out)
+            why = "the client could not wait longer for the count";
         edge_metrics_hold(metrics, EDGE_HOLD_NOT_COUNTED);
         base_log_seldom(BASE_LOG_WARN, "count_failed", route->provider->name,
-                        BASE_I("status", q->fetch->status), BASE_S("why", q->fetch->why), NULL);
+                        BASE_I("status", q->fetch->status), BASE_S("why", why), NULL);
     }
     exchange_counter_close(c);
     return MAX(tokens, 0);

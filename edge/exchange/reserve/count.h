@@ -18,6 +18,7 @@
 
 enum {
     EXCHANGE_COUNT_MS = 10000,
+    EXCHANGE_COUNT_BRIEF_MS = 1000,     /* See exchange_count_due_ms. */
     EXCHANGE_COUNT_PAUSE_MS = 500,      /* A busy counter gets at least this pause. */
     EXCHANGE_COUNT_PAUSE_MAX_MS = 5000, /* If it asks for a longer one, the count fails. */
     /* A call that was sent is counted only up to this size, because the loop's thread copies it. */
