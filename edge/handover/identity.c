@@ -6,7 +6,6 @@
 #include "proto/hash.h"
 
 #include <fnmatch.h>
-#include <link.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -57,13 +56,6 @@ static void add_file(struct proto_sha256 *digest, const char *path)
     proto_sha256_add(digest, &file.st_ino, sizeof file.st_ino);
 }
 
-static int add_library(struct dl_phdr_info *library, size_t size, void *digest)
-{
-    (void)size;
-    add_file(digest, library->dlpi_name);
-    return 0;
-}
-
 void handover_identity(const char *config_path, char out[HANDOVER_TEXT_MAX])
 {
     struct proto_sha256 digest;
@@ -71,7 +63,6 @@ void handover_identity(const char *config_path, char out[HANDOVER_TEXT_MAX])
     struct rlimit files = {0};
     proto_sha256_init(&digest);
     add_file(&digest, "/proc/self/exe");
-    (void)dl_iterate_phdr(add_library, &digest);
     add_environment(&digest);
     (void)getrlimit(RLIMIT_NOFILE, &files);
     proto_sha256_add(&digest, &files.rlim_max, sizeof files.rlim_max);

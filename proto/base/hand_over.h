@@ -6,7 +6,7 @@
  *   1. HOLDFAST_RELOAD=PID holdfast-edge --config FILE --check
  *   2. If that has succeeded, it sends SIGHUP to the edge that serves now.
  *
- * Step 1 checks the files. It then hands over if the program file, a library, the environment, the
+ * Step 1 checks the files. It then hands over if the program file, the environment, the
  * limit of open files or a setting that SIGHUP cannot apply has changed. Its exit status is:
  *
  *   0  A new process serves, or SIGHUP is enough, or PID cannot hand over. The last case covers a

@@ -2,8 +2,10 @@
 // F113: `holdfastctl run` hands over on SIGHUP, and `status --check` tells a hand-over from a drain.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import test from 'node:test';
 import { GatedProvider, ended } from './lib/hand-over.mjs';
+import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { replace } from './lib/reload.mjs';
 import { FREE_PORTS, Machine, childrenOf, isAlive } from './lib/set-up.mjs';
@@ -14,6 +16,10 @@ test('F113 holdfastctl run', async (t) => {
     const provider = new GatedProvider();
     const m = new Machine(t, (await provider.listen(t)).replace('/v1', ''));
     await m.setup(...FREE_PORTS);
+    const [systemLibrary] = /\/\S+libz\.so\S*/.exec((await run('ldd', [program('holdfast-edge')])).stdout);
+    const installLibrary = () => replace(join(m.home, basename(systemLibrary)), readFileSync(systemLibrary));
+    installLibrary();
+    m.env.LD_LIBRARY_PATH = m.home;
     const keeper = await m.run();
     const original = readFileSync(m.file('edge.conf'), 'utf8');
     const status = (...args) => run(m.holdfastctl, ['status', ...args, '--config', m.dir, '--json'], { env: m.env, check: false });
@@ -47,6 +53,14 @@ test('F113 holdfastctl run', async (t) => {
         await keeper.waitLine(/reload_failed.*wokers/);
         await keeper.waitLine(/the reload of holdfast-edge failed/);
         assert.equal((await m.call('gpt-4o-mini')).status, 200);
+    });
+
+    // A new process would not know the former API keys, which have signed stored IDs.
+    await t.test('a reload after the update of a library keeps the process', async () => {
+        installLibrary();
+        reloadWith('');
+        const [, pid] = await keeper.waitLine(/"pid":(\d+),"event":"(?:reloaded","providers|took_over)"/);
+        assert.equal(Number(pid), serving);
     });
 
     await t.test('the new process has the sandbox, and status --check passes throughout', async () => {
