@@ -387,7 +387,7 @@ has_amount() {
 print_cost() {
     [ "$(text_field state)" != expired ] || say 'the key expired before the command ended'
     ! has_amount cut_short ||
-        say "streams that a budget or limit has cut short: $(number_field cut_short)"
+        say "responses that a budget or limit has cut short: $(number_field cut_short)"
     ! has_amount written_off_nanos ||
         say "\$$(text_field written_off) of the budget went to write-offs"
     say "$hf_run spent \$$(text_field spent) of \$$(text_field budget);" \

@@ -54,7 +54,7 @@ test('F75_a_stream_that_the_budget_has_cut_is_reported', async () => {
     const stream = callWith(chat('long', { stream: true, max_tokens: 60_000, metadata: { mock_tokens: 60_000, mock_interval_ms: 1 } }));
     const { stdout, stderr } = await type(await newKey('stream'), 'holdfast-run --budget 1.5 -- sh -c "$CALL"', { CALL: stream });
     assert.match(stdout, /Child key .* too little for the rest of this call.* Start again with a larger budget/);
-    assert.match(stderr, /^holdfast-run: streams that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
+    assert.match(stderr, /^holdfast-run: responses that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
 });
 
 test('F75_a_run_names_what_write_offs_have_taken', async () => {

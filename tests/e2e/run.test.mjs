@@ -35,7 +35,7 @@ test('F84_a_stream_that_the_budget_has_cut_is_reported', async () => {
     body.thinking = { type: 'enabled', budget_tokens: 59_000 }; // This keeps the bound from being lowered.
     const { stdout, stderr } = await capped(['--budget', '0.02', '--', 'call', JSON.stringify(body)]);
     assert.match(stdout, /too little for the rest of this call/);
-    assert.match(stderr, /^holdfast-run: streams that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
+    assert.match(stderr, /^holdfast-run: responses that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
 });
 
 test('F84_a_stream_that_reaches_its_lowered_bound_is_reported', async () => {
@@ -43,7 +43,7 @@ test('F84_a_stream_that_reaches_its_lowered_bound_is_reported', async () => {
     const { stdout, stderr } = await capped(['--budget', '0.02', '--', 'call', JSON.stringify(body)]);
     assert.match(stdout, /event: error.*holdfast ended=budget_/s);
     assert.doesNotMatch(stdout, /message_stop/);
-    assert.match(stderr, /^holdfast-run: streams that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
+    assert.match(stderr, /^holdfast-run: responses that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
 });
 
 test('F49_an_agent_run_as_written_stops_below_five_dollars', async () => {
@@ -55,7 +55,7 @@ test('F49_an_agent_run_as_written_stops_below_five_dollars', async () => {
     assert.ok(key.revoked && key.spent > 4 && key.spent <= 5, key.spent);
     assert.match(stdout, new RegExp(`'${key.label}' budget has \\$0\\.\\d+ of \\$5.00 left`));
     const { usage: [{ calls }] } = await machine.ctl('usage', '--key', key.label);
-    assert.equal(stderr, 'holdfast-run: streams that a budget or limit has cut short: 1\n' // The last answer reaches its lowered limit.
+    assert.equal(stderr, 'holdfast-run: responses that a budget or limit has cut short: 1\n' // The last answer reaches its lowered limit.
         + `holdfast-run: ${key.label} spent $${key.spent} of $5.00; calls: ${calls}, refused: 1\n`);
     assert.ok((await budgetOf(key))?.deleted ?? true, 'the budget no longer counts for the limit of budgets');
 });

@@ -68,7 +68,7 @@ void run_cost_print(const struct run *r, const struct run_cost *cost, bool comma
     if (command_ran && cost->expired)
         warnx("the key expired before the command ended; see --expires");
     if (cost->cut_short > 0)
-        warnx("streams that a budget or limit has cut short: %" PRIu64, cost->cut_short);
+        warnx("responses that a budget or limit has cut short: %" PRIu64, cost->cut_short);
     if (cost->written_off_nanos > 0)
         warnx("calls cost more than they were charged: $%s of the budget went to write-offs",
               proto_dollars(cost->written_off_nanos).text);
