@@ -61,13 +61,26 @@ static void put_facts(struct proto_text *t, const struct edge_price *price)
     }
 }
 
-/* The edge refuses a conversation with a model for images or speech. A model for embeddings has a
- * price only for its input. */
-static bool writes_text(const struct edge_price *price)
+static bool has_only_input(const struct edge_price *price)
 {
-    const bool has_only_input = edge_unit_price(price, PROTO_UNIT_input) > 0 &&
-                                edge_unit_price(price, PROTO_UNIT_output) <= 0;
-    return !has_only_input && !edge_media_only(price->points, price->n_points);
+    return edge_unit_price(price, PROTO_UNIT_input) > 0 &&
+           edge_unit_price(price, PROTO_UNIT_output) <= 0;
+}
+
+static bool is_named_for_search(const char *model)
+{
+    static const char *const words[] = {"embed", "bge-", "minilm", "rerank", NULL};
+    return edge_text_mentions(model, words);
+}
+
+/* The edge refuses a conversation with a model for images or speech. A model for embeddings has a
+ * price only for its input, but so has a chat model with free output. */
+static bool may_write_text(const char *model, const struct edge_price *price)
+{
+    if (price == NULL)
+        return true;
+    return !edge_media_only(price->points, price->n_points) &&
+           !(has_only_input(price) && is_named_for_search(model));
 }
 
 /* Returns whether a call of the model in this API reaches one of its targets. */
@@ -89,26 +102,28 @@ bool edge_model_can_chat(const char *model, const struct edge_route *route,
                          const struct edge_price *price)
 {
     static const char *const other_work[] = {
-        "embed",    "bge-",     "minilm",         "rerank", "moderation",   "dall-e",
-        "image",    "tts",      "whisper",        "-audio", "transcribe",   "realtime",
-        "babbage-", "davinci-", "turbo-instruct", "codex",  "computer-use", NULL};
-    return price != NULL && writes_text(price) && is_served(&edge_dialect_chat, route, model) &&
-           !edge_text_mentions(edge_route_model(route, model), other_work);
+        "moderation", "dall-e",   "image",    "tts",            "whisper", "-audio",       "transcribe",
+        "realtime",   "babbage-", "davinci-", "turbo-instruct", "codex",   "computer-use", NULL};
+    const char *name = edge_route_model(route, model);
+    if (price == NULL || has_only_input(price) || !may_write_text(name, price))
+        return false;
+    return is_served(&edge_dialect_chat, route, model) && !is_named_for_search(name) &&
+           !edge_text_mentions(name, other_work);
 }
 
-/* Writes the APIs for conversations that serve the model, or nothing if they are not known. The
- * organisation's settings decide whether a model without a price is served. */
+/* Writes the APIs for conversations that serve the model, or nothing if they are not known. */
 static void put_dialects(struct proto_text *t, const struct edge_route *first, const char *model,
                          const struct edge_price *price)
 {
     static const struct edge_dialect *const apis[] = {&edge_dialect_chat, &edge_dialect_messages,
                                                       &edge_dialect_responses};
     unsigned n = 0;
-    if (first->provider->dialects == 0 || price == NULL)
+    if (first->provider->dialects == 0)
         return;
+    const bool writes_text = may_write_text(edge_route_model(first, model), price);
     proto_text_put(t, ",\"dialects\":[");
     for (size_t i = 0; i < sizeof apis / sizeof apis[0]; i++)
-        if (writes_text(price) && is_served(apis[i], first, model))
+        if (writes_text && is_served(apis[i], first, model))
             put_name(t, n++ > 0 ? "," : "", apis[i]->name);
     proto_text_put(t, "]");
 }

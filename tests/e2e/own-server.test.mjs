@@ -100,6 +100,8 @@ test('/v1/models begins with a model that chats, and lists only APIs that the ed
         responses: ['/v1/responses', { input: 'hi', max_output_tokens: 16 }],
     };
     await m.ctl('provider', 'route', 'a-model-without-price', '--to', 'openai');
+    await m.ctl('price', 'set', 'free-output', '--input', '1', '--output', '0');
+    await m.ctl('provider', 'route', 'free-output', '--to', 'openai');
     const headers = { authorization: `Bearer ${m.key}`, 'content-type': 'application/json' };
     const { data } = await (await fetch(`${m.stands.base_url}/models`, { headers })).json();
     assert.match(data[0].id, /^(chatgpt-4o|gpt-\d)/);
@@ -107,7 +109,11 @@ test('/v1/models begins with a model that chats, and lists only APIs that the ed
     for (const model of ['chatgpt-image-latest', 'text-embedding-3-small', 'whisper-1']) {
         assert.deepEqual(data.find(({ id }) => id === model).dialects, [], model);
     }
-    for (const { id: model, dialects = [] } of data) {
+    for (const model of ['a-model-without-price', 'free-output']) {
+        assert.deepEqual(data.find(({ id }) => id === model).dialects, ['chat', 'messages', 'responses'], model);
+    }
+    // The organisation decides whether a model without a price is served.
+    for (const { id: model, dialects = [] } of data.filter(({ id }) => id !== 'a-model-without-price')) {
         await Promise.all(dialects.map(async (api) => {
             const [path, body] = calls[api];
             const answer = await fetch(m.stands.url + path, { method: 'POST', headers, body: JSON.stringify({ model, ...body }) });
