@@ -52,6 +52,7 @@ const provider = createServer(async (request, response) => {
     writeInstead = undefined;
     return write ? write(response) : response.end(eventsOf(request.url, body));
 });
+provider.keepAliveTimeout = 0; // A call on a connection that the provider is closing would fail.
 await once(provider.listen(0, '127.0.0.1'), 'listening');
 after(() => provider.close().closeAllConnections());
 
