@@ -115,7 +115,6 @@ export class Cluster {
         this.started.add(n);
     }
 
-    /** launch: as the constructor's function returns it. */
     /** An earlier release rejects this line, which today's `init` writes for a new cluster. */
     #removeNewSettings(n) {
         const file = join(this.dir, `edge-${n}.conf`), text = readFileSync(file, 'utf8');
@@ -125,8 +124,10 @@ export class Cluster {
         }
     }
 
+    /** launch: as the constructor's function returns it. */
     async startEdge(n, launch) {
-        if (this.program(launch?.instead ?? 'holdfast-edge') !== program('holdfast-edge')) {
+        const [chosen, current] = [this.program(launch?.instead ?? 'holdfast-edge'), program('holdfast-edge')];
+        if (chosen !== current && !readFileSync(chosen).equals(readFileSync(current))) {
             this.#removeNewSettings(n);
         }
         this.edges.set(n, (await this.#spawn(programs.edge(this, n), `edge-${n}`, launch)).started);
