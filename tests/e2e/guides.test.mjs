@@ -56,6 +56,9 @@ test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
         ['hard_block', 'org', 'monthly', '1000.00', '0.00', '0.00'],
         ['hard_block', 'team', 'monthly', '400.00', '0.00', '50.00'],
         ['hard_block', 'customer', 'daily', '2.00', '0.00', '0.00'],
+        ['hard_block', 'customer', 'daily', '0.10', '0.00', '0.00'],
+        ['hard_block', 'customer', 'daily', '5.00', '0.00', '0.00'],
+        ['hard_block', 'env', 'monthly', '50.00', '0.00', '0.00'],
         ['hard_block', 'session', 'absolute', '5.00', '0.00', '0.00'],
         ['auto_downgrade', 'team', 'daily', '10.00', '8.00', '0.00'],
         ['throttle', 'agent', 'monthly', null, '5.00', '0.00'],
@@ -69,7 +72,7 @@ test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
         return [status, headers.get('x-holdfast-downgraded-from')];
     };
     assert.deepEqual(await call(), [200, null]);
-    await m.ctl('budget', 'put', '--budget', '5', '--soft-limit', '0.000001');
+    await m.ctl('budget', 'put', '--budget', '8', '--soft-limit', '0.000001');
     assert.deepEqual(await call(), [200, 'gpt-4o']);
 
     const spent = async (label) => (await m.ctl('budget', 'show', '--budget', label)).spent_nanos;
