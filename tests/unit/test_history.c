@@ -585,12 +585,15 @@ static void a_repair_replaces_a_missing_segment(void **state)
     assert_repaired(0);
 }
 
+/* A repair has many similar steps before it moves the segments. Without HOLDFAST_CHAOS_HOURS, only
+ * some of those are tried. */
 static void a_repair_that_is_killed_at_any_step_is_finished_by_the_next_start(void **state)
 {
+    unsigned stride = getenv("HOLDFAST_CHAOS_HOURS") ? 1 : 10;
     unsigned half_moved = 0;
     bool killed = true;
     (void)state;
-    for (unsigned at = 1; killed; at++) {
+    for (unsigned at = 1; killed; at += stride) {
         make_whole_log();
         (void)damage("", 0, true);
         (void)damage("", 3, false);
@@ -606,6 +609,11 @@ static void a_repair_that_is_killed_at_any_step_is_finished_by_the_next_start(vo
         assert_int_equal(count_of("node/log/kept-*"), 0);
         files_remove(store_tmp_path("node/history")); /* A kill after the move can leave it. */
         assert_fetched_from(1);
+        if (half_moved > 0 && stride > 1) { /* Go back to try every step of the move. */
+            at -= 2 * stride;
+            stride = 1;
+            killed = true;
+        }
     }
     assert_true(half_moved > 3);
 }
