@@ -46,12 +46,12 @@ struct apply {
     struct org_records bridges; /* The temporary guardrails that this run makes. */
     void *index;
     struct apply_change *changes;
-    unsigned kept;            /* The number of records that only --prune would delete. */
-    unsigned spared;          /* The number of keys' rules that --prune leaves alone. */
-    uint32_t last_budget;     /* The highest number that a budget has had. */
+    unsigned kept;               /* The number of records that only --prune would delete. */
+    unsigned spared;             /* The number of keys' rules that --prune leaves alone. */
+    uint32_t last_budget;        /* The highest number that a budget has had. */
     struct org_record *of_teams; /* The budgets of the file and the ledger that have a team. */
-    yyjson_mut_val *answers;  /* The answers that notices.c has asked for, by name. */
-    struct admin_shelf shelf; /* The advice's cache of names. */
+    yyjson_mut_val *answers;     /* The answers that notices.c has asked for, by name. */
+    struct admin_shelf shelf;    /* The advice's cache of names. */
 };
 
 static inline bool apply_is_safe(const struct apply *a)
