@@ -2,8 +2,8 @@
 // Latency at a fixed rate: a cycle is due at its time, even if earlier ones have no answer yet, and its
 // latency counts from then.
 //
-// At the high rate, each run is long enough for a checkpoint, and the work that it leaves behind ends before the next
-// run begins. At the low rate, checkpoints are too rare to move the median.
+// The work that a run leaves behind ends before the next run begins, or it would delay the other release. At the high
+// rate, each run is long enough for a checkpoint. At the low rate, checkpoints are too rare to move the median.
 import { CYCLES, HOLDFAST, Ledger, releases } from '../lib/ledger.mjs';
 import { alternating, FEW_RUNS, judge, noteRuns, soundRatios } from '../lib/pairs.mjs';
 import { OLD, OLD_NAME } from '../lib/peers.mjs';
@@ -27,7 +27,7 @@ export default {
             { key: 'longest', head: 'longest, ms', most: true, tail: true }, CYCLES.at(-1)];
         const caseOf = ({ id, name, ledger, many }, load) =>
             ({ id: `${id}, ${load.rate}`, name: `${name}, ${figure(load.rate)}/s`, measure: () => ledger.cycles(many, load) });
-        const low = quick ? { rate: 500 } : { rate: LOW, seconds: ctx.seconds * LOW_LONGER };
+        const low = quick ? { rate: 500 } : { rate: LOW, seconds: ctx.seconds * LOW_LONGER, drain: true };
         result.rows = await alternating(ctx, ledgers.map((one) => caseOf(one, low)));
         if (!quick) {
             const high = caseOf(ledgers[0], { rate: HIGH, seconds: ctx.seconds * HIGH_LONGER, drain: true });
@@ -37,7 +37,9 @@ export default {
         noteRuns(result);
     },
     judge(result) {
-        judge(result, `a hold's median at ${figure(LOW)} calls a second: at most 1.05 times ${OLD_NAME}'s`,
-            soundRatios(result, `${HOLDFAST}, ${LOW}`, `${OLD}, ${LOW}`, 'reserve_p50', LOW), { most: 1.05 });
+        for (const [name, key] of [['median', 'reserve_p50'], ['p99', 'reserve_p99']]) {
+            judge(result, `a hold's ${name} at ${figure(LOW)} calls a second: at most 1.05 times ${OLD_NAME}'s`,
+                soundRatios(result, `${HOLDFAST}, ${LOW}`, `${OLD}, ${LOW}`, key, LOW), { most: 1.05 });
+        }
     },
 };
