@@ -23,8 +23,11 @@ const REFRESH_MS = 1500; // as in edge/web/app/main.js
 const AGEING = { rate: RATE, clients: 256, timers: false };
 const STEADY = { rate: RATE, clients: 1, timers: true, stepMs: 200 }; // A jump of 500 ms would start a checkpoint.
 
-/** In seconds. `settling` contains the drain of what ageing has left. At HIGH_RATE, the spool is large soon after `high`. */
-const FULL = { age: 7 * 3600, settling: 450, counted: 3600, watched: 30, high: 55 };
+/**
+ * In seconds. `settling` contains the drain of what ageing has left. `watched` has about ten checkpoints, so that one
+ * more or less hardly matters. At HIGH_RATE, the spool is large soon after `high`.
+ */
+const FULL = { age: 7 * 3600, settling: 450, counted: 3600, watched: 240, high: 55 };
 const QUICK = { age: 60, settling: 1, counted: 5, watched: 0.5, high: 0.5 };
 
 /** @param {SimulatedNode} node @param {string} file @returns {number} */
