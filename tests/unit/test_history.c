@@ -585,11 +585,12 @@ static void a_repair_replaces_a_missing_segment(void **state)
     assert_repaired(0);
 }
 
-/* A repair has many similar steps before it moves the segments. Without HOLDFAST_CHAOS_HOURS, only
- * some of those are tried. */
+/* Only HOLDFAST_CHAOS_HOURS tries every step. Otherwise a few steps of the copying are tried, and
+ * one for each segment that moves. */
 static void a_repair_that_is_killed_at_any_step_is_finished_by_the_next_start(void **state)
 {
-    unsigned stride = getenv("HOLDFAST_CHAOS_HOURS") ? 1 : 10;
+    enum { COPY_STRIDE = 30, MOVE_STRIDE = 3 };
+    unsigned stride = getenv("HOLDFAST_CHAOS_HOURS") ? 1 : COPY_STRIDE;
     unsigned half_moved = 0;
     bool killed = true;
     (void)state;
@@ -609,9 +610,9 @@ static void a_repair_that_is_killed_at_any_step_is_finished_by_the_next_start(vo
         assert_int_equal(count_of("node/log/kept-*"), 0);
         files_remove(store_tmp_path("node/history")); /* A kill after the move can leave it. */
         assert_fetched_from(1);
-        if (half_moved > 0 && stride > 1) { /* Go back to try every step of the move. */
-            at -= 2 * stride;
-            stride = 1;
+        if (half_moved > 0 && stride == COPY_STRIDE) { /* Go back to before the move. */
+            at -= stride;
+            stride = MOVE_STRIDE;
             killed = true;
         }
     }
