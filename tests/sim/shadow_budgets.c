@@ -244,7 +244,7 @@ static bool takes_budgets(const struct shadow *s, unsigned org, uint32_t user)
                PROTO_INVITE_pending;
 }
 
-/* Drops the team and the mark that b cannot have. Returns false if the command asks for them. */
+/* Clears `team` and `replaceable` if b cannot have them. Returns false if the command sets them. */
 static bool fit_to_scope(const struct shadow *s, const struct shadow_budget *old,
                          const struct proto_budget_put *c, struct shadow_budget *b)
 {

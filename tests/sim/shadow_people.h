@@ -268,9 +268,9 @@ bool shadow_counts_member(const struct shadow_org *o, const struct shadow_budget
 /* Returns whether `b` is a default that counts the user's calls, but does not limit them. */
 bool shadow_is_replaced(const struct shadow *s, const struct shadow_org *o,
                         const struct shadow_budget *b, uint32_t user);
-/* Marks the defaults among the lines of a running call that another of its lines replaces. */
-/* Returns whether b is a marked default, which `own` replaces in a call that falls under both. */
+/* Returns whether b is a replaceable default that `own` replaces when both apply to a call. */
 bool shadow_gives_way(const struct shadow_budget *b, const struct shadow_budget *own);
+/* Marks the defaults among the lines of a running call that another of its lines replaces. */
 void shadow_mark_replaced(const struct shadow *s, struct shadow_line *line, unsigned n);
 /* Parses `name` as a decimal user id. Returns 0 if `name` is not a number. */
 uint32_t shadow_member_named(struct proto_str name);

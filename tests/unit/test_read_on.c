@@ -24,7 +24,7 @@ WRAP(const struct edge_price *, edge_prices_find, const struct edge_prices *p, c
     return &price;
 }
 
-/* The tokens of a request at one for each byte, and by its count. */
+/* Input tokens: the bound of one per byte, the stored context, and the provider's count. */
 struct prompt {
     int64_t bound, stored, counted;
 };

@@ -128,8 +128,8 @@ int price_openrouter_add(struct ctl *c, const struct price_providers *providers,
 /* ---- price_remote.c ---- */
 /* Sends `set` or `rollback` to the admin API at c->url, and prints the changes. */
 int price_remote(struct ctl *c, const struct args *a, yyjson_mut_val *body);
-/* Warns if a provider's reported cost, its row PROVIDER/MODEL or a route's price_model beats the
- * model's row. Without an edge, it says nothing. */
+/* Warns if a provider's reported cost, its row PROVIDER/MODEL or a route's price_model overrides
+ * the model's row. Without an edge, it says nothing. */
 void price_warn_if_beaten(struct ctl *c, const char *model);
 
 /* ---- price_built_in.c ---- */
