@@ -122,8 +122,8 @@ test('no_bar_is_met_without_its_measurement', async () => {
 });
 
 test('no_comparison_is_met_without_both_of_its_rows', async () => {
-    const good = { per_second: 50_000, per_cpu_second: 2, failed: 0, kb: 1, gb_a_day: 0, reserve_p50: 1, rise: 1, kib: 1 };
-    const worse = { per_second: 20_000, per_cpu_second: 1, failed: 0, kb: 4, gb_a_day: 1, reserve_p50: 4, rise: 4, kib: 4 };
+    const good = { per_second: 50_000, per_cpu_second: 2, failed: 0, kb: 1, gb_a_day: 0, reserve_p50: 1, reserve_p99: 1, rise: 1, kib: 1 };
+    const worse = { per_second: 20_000, per_cpu_second: 1, failed: 0, kb: 4, gb_a_day: 1, reserve_p50: 4, reserve_p99: 4, rise: 4, kib: 4 };
     const endings = { agent: ['', ', redacted', ', translated'], small: [''], streams: [''], cycles: [''], neighbours: [''], offered: [', 1000'], quiet: [', 1', ', used', ', idle'] };
     async function met(scenario, ours, theirs) {
         const rows = endings[scenario].flatMap((end) => [[`holdfast${end}`, [ours]], [`${OLD}${end}`, theirs ? [theirs] : []]]);

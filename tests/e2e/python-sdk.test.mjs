@@ -64,7 +64,10 @@ test('F28_the_Python_SDK_of_OpenAI_calls_an_edge', { skip: !PYTHON && 'the stage
 
     await t.test('an embedding with a task', async () => {
         const values = Array.from({ length: 100 }, (_, i) => i / 8);
-        assert.deepEqual(await python('task', answering('application/json', JSON.stringify({ embeddings: [{ values }] }))), values);
+        const embed = answering('application/json', JSON.stringify({ embeddings: [{ values }] }));
+        const count = answering('application/json', JSON.stringify({ totalTokens: 2 }));
+        // The response reports no usage, so the edge then asks the provider to count the text.
+        assert.deepEqual(await python('task', () => embed().then(count)), values);
     });
 
     await t.test('an error of another shape', async () => {
