@@ -146,6 +146,14 @@ bool edge_call_read_like(struct edge_call *call, const char *body, size_t n,
     return read_model(call, error) && read_members(call, error) && call->dialect->read(call, error);
 }
 
+bool edge_call_read_sent(struct edge_call *call, struct proto_str body,
+                         const struct edge_parsed *like, struct edge_error *error)
+{
+    static const char any[] = "-"; /* A call that has a customer does not look for another. */
+    memcpy(call->customer, any, sizeof any);
+    return edge_call_read_like(call, body.p, body.n, like, error);
+}
+
 bool edge_call_read_again(struct edge_call *call, struct proto_str body, struct edge_error *error)
 {
     const struct edge_call old = *call;

@@ -419,6 +419,10 @@ bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct e
 /* The same for an edited copy of a body: see edge_json_read_like. */
 bool edge_call_read_like(struct edge_call *call, const char *body, size_t n,
                          const struct edge_parsed *like, struct edge_error *error);
+/* The same for a body that the edge has written for a provider. Its IDs name no customer, so the
+ * limits on names do not apply to them. `like` may be NULL. */
+bool edge_call_read_sent(struct edge_call *call, struct proto_str body,
+                         const struct edge_parsed *like, struct edge_error *error);
 /* Reads the call anew, with its model and customer. The caller frees the old document. */
 bool edge_call_read_again(struct edge_call *call, struct proto_str body, struct edge_error *error);
 static inline bool edge_call_takes_parameters(const struct edge_call *c, const struct edge_route *r)

@@ -52,7 +52,7 @@ static bool read_translation(struct edge_exchange *x, struct edge_error *error)
     if (yyjson_arr_size(yyjson_obj_get(call->root, "input")) == 0 && call->dialect->free &&
         yyjson_obj_get(call->root, "messages") == NULL)
         return true; /* such a count has no parts, and may have no message */
-    const bool ok = edge_call_read(&sent, body.p, body.n, error);
+    const bool ok = edge_call_read_sent(&sent, body, NULL, error);
     edge_call_close(&sent);
     if (ok)
         edge_call_hold_as(call, &sent);

@@ -52,9 +52,9 @@ bool edge_new_turns_bound(const struct edge_call *call, const struct edge_route 
     struct edge_error error;
     struct base_buf body = {0}, translated = {0};
     struct edge_call sent = {.dialect = edge_call_upstream(call, route)};
-    const bool ok =
-        write_new(call, known, &body) && translate(call, route, edge_buf_str(&body), &translated) &&
-        edge_call_read(&sent, base_buf_at(&translated), base_buf_len(&translated), &error);
+    const bool ok = write_new(call, known, &body) &&
+                    translate(call, route, edge_buf_str(&body), &translated) &&
+                    edge_call_read_sent(&sent, edge_buf_str(&translated), NULL, &error);
     if (ok) /* The earlier bill has the overhead of a call. */
         *tokens = (int64_t)sent.body_len + sent.parts.tokens - EDGE_OVERHEAD_TOKENS;
     edge_call_close(&sent);

@@ -34,7 +34,8 @@ static void forwarded(const struct edge_call *call, const struct edge_route *rou
     struct edge_error error = {0};
     char *exact = (char *)fuzz_copy(base_buf_at(out), base_buf_len(out));
     const struct edge_parsed like = {call->body, call->doc};
-    if (edge_call_read_like(&again, exact, base_buf_len(out), &like, &error)) {
+    const struct proto_str sent = {exact, (uint32_t)base_buf_len(out)};
+    if (edge_call_read_sent(&again, sent, &like, &error)) {
         FUZZ_HOLDS(strcmp(again.model, edge_route_model(route, call->model)) == 0);
         FUZZ_HOLDS(again.choices == call->choices && again.stream == call->stream);
         /* If a client sets both output limits, the hold covers the larger limit, but the provider

@@ -105,7 +105,7 @@ static void check_translation(const struct edge_translation *t, struct proto_str
     const bool to_chat = t->upstream == &edge_dialect_chat;
     const bool chat_to_messages =
         t->call->dialect == &edge_dialect_chat && t->upstream == &edge_dialect_messages;
-    if (edge_call_read(&sent, body.p, body.n, &error)) {
+    if (edge_call_read_sent(&sent, body, NULL, &error)) {
         check_sent(t->call, &sent, has_losses(t->losses));
     } else if (to_chat || chat_to_messages) {
         /* In these directions, the edge may send the translated body without parsing it again. */
