@@ -138,6 +138,11 @@ static int64_t *field_of(struct edge_usage *u, size_t row)
     return (int64_t *)(void *)((char *)u + names[row].field);
 }
 
+static void add_tokens(int64_t *sum, int64_t more)
+{
+    *sum = MIN(*sum + more, EDGE_TOKENS_MAX);
+}
+
 /* Every lifetime but the short ones has the higher price, even if it is not known. */
 static void read_lifetimes(struct edge_usage *u, yyjson_val *writes)
 {
@@ -147,7 +152,7 @@ static void read_lifetimes(struct edge_usage *u, yyjson_val *writes)
         if (!yyjson_is_raw(value) || !edge_json_begins(name, lifetimes))
             continue;
         int64_t *sum = edge_json_among(name, brief) ? &u->cache_write_5m : &u->cache_write_1h;
-        *sum = MIN(*sum + tokens(value), EDGE_TOKENS_MAX);
+        add_tokens(sum, tokens(value));
     }
 }
 
@@ -223,11 +228,11 @@ static void merge(struct edge_usage *u, struct edge_usage *later, bool final)
 
 static void add_call(struct edge_usage_beside *sum, const struct edge_usage *one)
 {
-    sum->prompt += one->prompt;
-    sum->completion += one->completion;
-    sum->cached += one->cached;
-    sum->cache_write += one->cache_write;
-    sum->cache_write_1h += one->cache_write_1h;
+    add_tokens(&sum->prompt, one->prompt);
+    add_tokens(&sum->completion, one->completion);
+    add_tokens(&sum->cached, one->cached);
+    add_tokens(&sum->cache_write, one->cache_write);
+    add_tokens(&sum->cache_write_1h, one->cache_write_1h);
 }
 
 void edge_usage_name(char name[PROTO_NAME_MAX + 1], yyjson_val *value)
