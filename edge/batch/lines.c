@@ -103,12 +103,19 @@ static bool read_envelope(struct line *x, struct proto_str text)
 
 /* ---- the request ---- */
 
-static bool read_call(struct line *x, struct proto_str body)
+static bool read_call(struct line *x)
 {
-    edge_call_close(&x->call);
     x->call = (struct edge_call){.dialect = batch_endpoints[x->endpoint],
                                  .hosted_calls = x->all->config->hosted_calls};
-    return edge_call_read(&x->call, body.p, body.n, x->error);
+    return edge_call_read(&x->call, x->body.p, x->body.n, x->error);
+}
+
+static bool read_rewritten(struct line *x, struct base_buf *body)
+{
+    edge_call_close(&x->call);
+    x->call = (struct edge_call){.dialect = x->call.dialect,
+                                 .hosted_calls = x->all->config->hosted_calls};
+    return edge_call_read_sent(&x->call, edge_buf_str(body), NULL, x->error);
 }
 
 static bool has_other_advisor(const struct edge_call *call, const char *model)
@@ -161,7 +168,7 @@ static void follow_safety_identifier(struct line *x)
 {
     struct batch_terms *terms = &x->all->terms;
     char own[PROTO_NAME_MAX + 1];
-    edge_body_safety_identifier(&x->call, own);
+    edge_body_safety_identifier(&x->call, x->call.root, own);
     if (terms->lines == 0)
         memcpy(terms->customer, own, strlen(own) + 1);
     else if (strcmp(terms->customer, own) != 0)
@@ -175,7 +182,8 @@ static bool joins(struct line *x)
     const char *customer = x->call.dialect->schema == EDGE_SCHEMA_MESSAGES
                                ? "customer (metadata.user_id)"
                                : "customer (user, or metadata.customer_id)";
-    if (l->customer != NULL && !edge_body_foreign_customer(&x->call, l->customer, x->error))
+    if (l->customer != NULL &&
+        !edge_body_foreign_customer(&x->call, x->call.root, l->customer, x->error))
         return false;
     if (l->terms.lines == 0) {
         l->terms.endpoint = (uint8_t)x->endpoint;
@@ -208,7 +216,7 @@ static bool guard(struct line *x, struct edge_scanner *scanner)
         l->done[i] = MAX(l->done[i], g.done[i]);
     l->unrestored |= g.placeholders.n > 0 && l->policy->restore != PROTO_RESTORE_none;
     edge_guard_close(&g);
-    return ok && (base_buf_len(&x->guarded) == 0 || read_call(x, edge_buf_str(&x->guarded)));
+    return ok && (base_buf_len(&x->guarded) == 0 || read_rewritten(x, &x->guarded));
 }
 
 /* A batch has a tier of its own. */
@@ -216,7 +224,7 @@ static bool add_parameters(struct line *x, const struct edge_route *route)
 {
     return !edge_call_takes_parameters(&x->call, route) ||
            (edge_call_add_parameters(&x->call, route, "service_tier", &x->completed, x->error) &&
-            read_call(x, edge_buf_str(&x->completed)) && suits_batch(x));
+            read_rewritten(x, &x->completed) && suits_batch(x));
 }
 
 /* ---- its bound ---- */
@@ -318,7 +326,7 @@ enum batch_verdict batch_lines_add(struct batch_lines *l, struct edge_scanner *s
 {
     struct line x = {.all = l, .number = number, .error = error};
     enum batch_verdict verdict = BATCH_REFUSED;
-    if (read_envelope(&x, line) && read_call(&x, x.body) && suits_batch(&x) && joins(&x)) {
+    if (read_envelope(&x, line) && read_call(&x) && suits_batch(&x) && joins(&x)) {
         if (l->target.route == NULL)
             verdict = BATCH_NEEDS_TARGET;
         else if (guard(&x, scanner) && add_parameters(&x, l->target.route) && bound(&x) &&

@@ -206,25 +206,26 @@ bool edge_body_customer(struct edge_call *call, yyjson_val *value, const char *p
     return call->customer[0] != '\0' || copy_name(name, param, call->customer, error);
 }
 
-bool edge_body_foreign_customer(struct edge_call *call, const char *named, struct edge_error *error)
+bool edge_body_foreign_customer(struct edge_call *call, yyjson_val *body, const char *named,
+                                struct edge_error *error)
 {
     if (named[0] != '\0')
         (void)snprintf(call->customer, sizeof call->customer, "%s", named);
     /* The dialect of messages has judged metadata.user_id: an agent's own id names nobody. */
     if (call->customer[0] != '\0' || call->dialect->schema == EDGE_SCHEMA_MESSAGES)
         return true;
-    return edge_body_customer(call,
-                              yyjson_obj_get(yyjson_obj_get(call->root, "metadata"), "user_id"),
+    return edge_body_customer(call, yyjson_obj_get(yyjson_obj_get(body, "metadata"), "user_id"),
                               "metadata.user_id", error) &&
-           edge_body_customer(call, yyjson_obj_get(call->root, "safety_identifier"),
-                              "safety_identifier", error);
+           edge_body_customer(call, yyjson_obj_get(body, "safety_identifier"), "safety_identifier",
+                              error);
 }
 
-void edge_body_safety_identifier(const struct edge_call *call, char out[PROTO_NAME_MAX + 1])
+void edge_body_safety_identifier(const struct edge_call *call, yyjson_val *body,
+                                 char out[PROTO_NAME_MAX + 1])
 {
     static const char field[] = "safety_identifier";
     struct edge_error ignored;
     out[0] = '\0';
     if (call->dialect->schema != EDGE_SCHEMA_MESSAGES)
-        (void)copy_name(edge_json_scalar(yyjson_obj_get(call->root, field)), field, out, &ignored);
+        (void)copy_name(edge_json_scalar(yyjson_obj_get(body, field)), field, out, &ignored);
 }

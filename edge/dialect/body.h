@@ -68,11 +68,12 @@ bool edge_body_messages(struct edge_call *call, edge_body_reader *read, struct e
 bool edge_body_customer(struct edge_call *call, yyjson_val *value, const char *param,
                         struct edge_error *error);
 /* LiteLLM's clients name their customers in more ways. named: by a header field; it wins unless it
- * is empty. */
-bool edge_body_foreign_customer(struct edge_call *call, const char *named,
+ * is empty. body: as the client has sent it. */
+bool edge_body_foreign_customer(struct edge_call *call, yyjson_val *body, const char *named,
                                 struct edge_error *error);
-/* Writes the open call's safety_identifier, or "" if it has none that can be a customer's name. */
-void edge_body_safety_identifier(const struct edge_call *call, char out[PROTO_NAME_MAX + 1]);
+/* Writes the body's safety_identifier, or "" if it has none that can be a customer's name. */
+void edge_body_safety_identifier(const struct edge_call *call, yyjson_val *body,
+                                 char out[PROTO_NAME_MAX + 1]);
 /* Refuses a member that refers to something which the provider keeps for its account: all
  * organisations share that account. */
 bool edge_body_own(yyjson_val *object, const char *name, struct edge_error *error);

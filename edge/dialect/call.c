@@ -123,13 +123,8 @@ static bool read_model(struct edge_call *call, struct edge_error *error)
     return edge_body_name(model, "model", call->model, error);
 }
 
-bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct edge_error *error)
-{
-    return edge_call_read_like(call, body, n, NULL, error);
-}
-
-bool edge_call_read_like(struct edge_call *call, const char *body, size_t n,
-                         const struct edge_parsed *like, struct edge_error *error)
+static bool read_like(struct edge_call *call, const char *body, size_t n,
+                      const struct edge_parsed *like, struct edge_error *error)
 {
     call->body = body;
     call->body_len = n;
@@ -146,12 +141,17 @@ bool edge_call_read_like(struct edge_call *call, const char *body, size_t n,
     return read_model(call, error) && read_members(call, error) && call->dialect->read(call, error);
 }
 
+bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct edge_error *error)
+{
+    return read_like(call, body, n, NULL, error);
+}
+
 bool edge_call_read_sent(struct edge_call *call, struct proto_str body,
                          const struct edge_parsed *like, struct edge_error *error)
 {
-    static const char any[] = "-"; /* A call that has a customer does not look for another. */
-    memcpy(call->customer, any, sizeof any);
-    return edge_call_read_like(call, body.p, body.n, like, error);
+    static const char placeholder[] = "-"; /* A call with a customer does not look for another. */
+    memcpy(call->customer, placeholder, sizeof placeholder);
+    return read_like(call, body.p, body.n, like, error);
 }
 
 bool edge_call_read_again(struct edge_call *call, struct proto_str body, struct edge_error *error)
@@ -162,7 +162,7 @@ bool edge_call_read_again(struct edge_call *call, struct proto_str body, struct 
     call->form = old.form;
     call->prices_images = old.prices_images;
     const bool ok =
-        edge_call_read_like(call, body.p, body.n, &(struct edge_parsed){old.body, old.doc}, error);
+        edge_call_read_sent(call, body, &(struct edge_parsed){old.body, old.doc}, error);
     memcpy(call->model, old.model, sizeof call->model);
     memcpy(call->customer, old.customer, sizeof call->customer);
     return ok;

@@ -416,11 +416,9 @@ bool edge_dialect_is_last_resort(const struct edge_dialect *dialect,
 /* Parses and reads a body; `call` is zero but for its dialect. False: error is set. The call is to
  * be closed in either case. */
 bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct edge_error *error);
-/* The same for an edited copy of a body: see edge_json_read_like. */
-bool edge_call_read_like(struct edge_call *call, const char *body, size_t n,
-                         const struct edge_parsed *like, struct edge_error *error);
-/* The same for a body that the edge has written for a provider. Its IDs name no customer, so the
- * limits on names do not apply to them. `like` may be NULL. */
+/* The same for a body that the edge has written. The customer is known by then, so the body's IDs
+ * need not be valid names, and call->customer gets a placeholder. like: NULL, or the body of which
+ * this is an edited copy (see edge_json_read_like). */
 bool edge_call_read_sent(struct edge_call *call, struct proto_str body,
                          const struct edge_parsed *like, struct edge_error *error);
 /* Reads the call anew, with its model and customer. The caller frees the old document. */

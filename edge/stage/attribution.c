@@ -67,17 +67,14 @@ bool edge_attribution_read(struct edge_request *r, struct edge_error *error)
             read_field(r, f->customer, r->customer, error));
 }
 
-bool edge_foreign_customer_read(struct edge_request *r, struct edge_error *error)
+bool edge_customer_read(struct edge_request *r, yyjson_val *body, struct edge_error *error)
 {
-    r->has_litellm_fields = r->config->foreign_keys && edge_litellm_fields_found(&r->call);
-    return (!r->config->foreign_keys && r->customer[0] == '\0') ||
-           edge_body_foreign_customer(&r->call, r->customer, error);
-}
-
-bool edge_safety_identifier_read(struct edge_request *r, struct edge_error *error)
-{
-    (void)error;
-    if (r->config->read_client_ids && r->call.customer[0] == '\0')
-        edge_body_safety_identifier(&r->call, r->call.customer);
+    struct edge_call *call = &r->call;
+    r->has_litellm_fields = r->config->foreign_keys && edge_litellm_fields_found(call);
+    if ((r->config->foreign_keys || r->customer[0] != '\0') &&
+        !edge_body_foreign_customer(call, body, r->customer, error))
+        return false;
+    if (r->config->read_client_ids && call->customer[0] == '\0')
+        edge_body_safety_identifier(call, body, call->customer);
     return true;
 }

@@ -44,21 +44,26 @@ static bool read_form(struct edge_request *r, const char *body, size_t n, struct
     r->call.form = &r->form;
     r->form.upload = r->call.dialect->upload;
     return edge_form_read(&r->form, http_request_header(r->http, "content-type"), body, n, error) &&
-           edge_call_read(&r->call, r->form.json, r->form.json_len, error);
+           edge_call_read(&r->call, r->form.json, r->form.json_len, error) &&
+           edge_customer_read(r, r->call.root, error);
 }
 
 /* Some clients write a chat in the shapes of other APIs. The call goes on with the usual shape. */
 static bool read_json(struct edge_request *r, const char *body, size_t n, struct edge_error *error)
 {
     struct edge_call *call = &r->call;
-    const bool ok = edge_call_read(call, body, n, error);
+    bool ok = edge_call_read(call, body, n, error);
     if (!edge_needs_reshaping(call, ok))
-        return ok;
+        return ok && edge_customer_read(r, call->root, error);
     *error = (struct edge_error){0};
     if (!edge_reshape(call, &r->reshaped, &r->reshape_losses, error))
         return false;
-    edge_call_close(call);
-    return edge_call_read(call, base_buf_at(&r->reshaped), base_buf_len(&r->reshaped), error);
+    yyjson_doc *sent = call->doc;
+    call->doc = NULL;
+    ok = edge_call_read(call, base_buf_at(&r->reshaped), base_buf_len(&r->reshaped), error) &&
+         edge_customer_read(r, yyjson_doc_get_root(sent), error);
+    yyjson_doc_free(sent);
+    return ok;
 }
 
 static const struct edge_stage stages[] = {
@@ -68,8 +73,6 @@ static const struct edge_stage stages[] = {
     {.head = check_encoding},
     {.head = read_path},
     {.head = edge_models_are_known},
-    {.body = edge_foreign_customer_read},
-    {.body = edge_safety_identifier_read},
     {.body = edge_model_find},
     {.body = edge_conversation_read},
 };

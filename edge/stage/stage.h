@@ -80,10 +80,9 @@ void edge_key_advise(const struct edge_config *config, struct http_request *req,
                      struct edge_error *error);
 /* The header fields that attribute the call, and the client's address. */
 bool edge_attribution_read(struct edge_request *r, struct edge_error *error);
-/* With `foreign_keys`: the customer, from where LiteLLM takes it. */
-bool edge_foreign_customer_read(struct edge_request *r, struct edge_error *error);
-/* With `read_client_ids`: the customer of a call that has named none. It never refuses. */
-bool edge_safety_identifier_read(struct edge_request *r, struct edge_error *error);
+/* The customer, from its header field, and from the IDs that `foreign_keys` and `read_client_ids`
+ * add. body: as the client has sent it, because a reshaped call lacks those IDs. */
+bool edge_customer_read(struct edge_request *r, yyjson_val *body, struct edge_error *error);
 bool edge_idempotency_read(struct edge_request *r, struct edge_error *error);
 /* Refuses a model that has no target for the call's API. */
 bool edge_model_find(struct edge_request *r, struct edge_error *error);

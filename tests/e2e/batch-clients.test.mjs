@@ -257,6 +257,8 @@ test('F72_guardrails_read_each_line_and_each_answer', async () => {
     await refused(upload(ofTeam, text(1)), 403, 'model_not_allowed', /list of models of its team/);
     await tenant.ctl('team', 'set', '--team', 'few', '--models', 't*');
     await upload(ofTeam, text(1));
+    await upload(openai, line('long', ask('hi', { user: `${'_'.repeat(120)}/a@bc.de` })));
+    assert.match(posts.at(-1).body, /"user":"_{120}\/<EMAIL_/, 'a placeholder may make an ID longer than a name');
 
     const batch = await order(openai, file);
     await control('end');

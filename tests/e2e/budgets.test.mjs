@@ -121,6 +121,13 @@ test('F115 a new installation reads the IDs that clients send, and an old config
         assert.equal(await chats({ safety_identifier: 'other', user: 'bob' }), '402 bob');
     });
 
+    await t.test('the body of a response at the path of chats has the customer', async () => {
+        const reshaped = (fields) => outcome(openai().chat.completions.create({ model: 'flat', input: 'hi', max_output_tokens: 16, ...fields }));
+        assert.equal(await reshaped({ safety_identifier: 'ann' }), '402 ann');
+        assert.equal(await reshaped({ safety_identifier: 'ann', user: 'dee' }), 'served');
+        assert.equal(await reshaped({ safety_identifier: 'x'.repeat(129) }), 'served');
+    });
+
     await t.test("Holdfast's own session header comes first, and x-session-id is not read", async () => {
         assert.equal(await chats({}, { 'session-id': 'codex' }), 'served');
         assert.equal(await chats({}, { 'session-id': 'codex', 'x-holdfast-session': 'own' }), 'served');

@@ -151,7 +151,7 @@ static void lifted(char *text, size_t n)
 static void name_customer(const struct edge_call *call)
 {
     char name[PROTO_NAME_MAX + 1];
-    edge_body_safety_identifier(call, name);
+    edge_body_safety_identifier(call, call->root, name);
     FUZZ_HOLDS(proto_utf8_clean(proto_str_of(name)));
 }
 
