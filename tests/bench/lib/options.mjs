@@ -40,7 +40,7 @@ options:
   --profile          small, agent: also show where the edge spends its CPU time;
                      needs perf, and the right to sample the kernel
   --keys N           keys: how many are made, up to 5000000 (default: 1000000)
-  --memory MIB       old: the memory that a node may use (default: 512)
+  --memory MIB       old: the memory that a node may use (default: 768)
   --streams N        streams: how many are open at once (default: 500)
   --soak MINUTES     also run the soak, for that long
   --no-build         use the programs of build/release/bin, or of HOLDFAST_BIN
@@ -115,7 +115,7 @@ export function options(scenarios) {
         warmup: number('warmup', quick ? 0.2 : 0.3, 0.1),
         streams: number('streams', quick ? 50 : 500, 20),
         keys: number('keys', 1_000_000, 100_000, 5_000_000),
-        memoryMib: number('memory', 512, 256),
+        memoryMib: number('memory', 768, 256),
         soakMinutes: number('soak', quick ? 0.05 : 60, 0.01),
         only: values.only, profile: values.profile, into: values.into, list: values.list, markdown: values.markdown, report: values.report, keep: values.keep,
         commandFor: (name) => commandFor(values, types, name),
