@@ -52,16 +52,21 @@ static bool read_form(struct edge_request *r, const char *body, size_t n, struct
 static bool read_json(struct edge_request *r, const char *body, size_t n, struct edge_error *error)
 {
     struct edge_call *call = &r->call;
-    bool ok = edge_call_read(call, body, n, error);
-    if (!edge_needs_reshaping(call, ok))
-        return ok && edge_customer_read(r, call->root, error);
+    const bool valid = edge_call_read(call, body, n, error);
+    if (!edge_needs_reshaping(call, valid))
+        return valid && edge_customer_read(r, call->root, error);
     *error = (struct edge_error){0};
     if (!edge_reshape(call, &r->reshaped, &r->reshape_losses, error))
         return false;
     yyjson_doc *sent = call->doc;
     call->doc = NULL;
-    ok = edge_call_read(call, base_buf_at(&r->reshaped), base_buf_len(&r->reshaped), error) &&
-         edge_customer_read(r, yyjson_doc_get_root(sent), error);
+    call->root = NULL;
+    bool ok = edge_call_read(call, base_buf_at(&r->reshaped), base_buf_len(&r->reshaped), error);
+    struct edge_error ignored;
+    if (ok && valid)
+        ok = edge_customer_read(r, yyjson_doc_get_root(sent), error);
+    else if (ok) /* The body of a response is served even if its IDs cannot be names. */
+        (void)edge_customer_read(r, yyjson_doc_get_root(sent), &ignored);
     yyjson_doc_free(sent);
     return ok;
 }
