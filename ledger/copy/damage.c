@@ -57,7 +57,8 @@ int damage_report_log(const char *data, struct store_why *why)
     const struct store_why cause = *why;
     log_damage_mark(files_path(data, "log", dir));
     return store_why_set(why, -EUCLEAN,
-                         "the log is damaged: restart the node, which then repairs it (%.400s)",
+                         "the log is damaged: restart the node, which then repairs it "
+                         "or says what to do (%.400s)",
                          cause.text);
 }
 
