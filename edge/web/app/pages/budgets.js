@@ -97,7 +97,7 @@ const rareFields = (budget) => [
     onlyIf(({ mode }) => mode === 'auto_downgrade' || mode === 'throttle', sideBySide(
         moneyField('soft_limit', 'Start at', {
             required: budget.mode !== 'auto_downgrade' || budget.soft_limit_nanos > 0, // such a budget may have none
-            value: budget.soft_limit_nanos > 0 && budget.soft_limit, hint: 'At the limit, calls are refused.',
+            value: budget.soft_limit_nanos > 0 && budget.soft_limit, hint: 'This is below the limit, which still applies.',
         }),
         onlyIf(({ mode }) => mode === 'auto_downgrade',
             pricedModelField('downgrade_to', 'Cheaper model', { required: true, value: budget.downgrade_to, hint: 'It answers in place of the requested model.' })),
