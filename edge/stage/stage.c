@@ -65,7 +65,7 @@ static bool read_json(struct edge_request *r, const char *body, size_t n, struct
     struct edge_error ignored;
     if (ok && valid)
         ok = edge_customer_read(r, yyjson_doc_get_root(sent), error);
-    else if (ok) /* The body of a response is served even if its IDs cannot be names. */
+    else if (ok) /* A request in the Responses format is served even if its IDs are invalid. */
         (void)edge_customer_read(r, yyjson_doc_get_root(sent), &ignored);
     yyjson_doc_free(sent);
     return ok;
