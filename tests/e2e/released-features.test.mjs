@@ -8,6 +8,7 @@ import { Direct } from '../released/direct.mjs';
 import { CENT, release as releaseOf, reserve, units } from '../released/holds.mjs';
 import { releasesWithLevel } from '../released/releases.mjs';
 import { firstAddedEdge, suffixed } from '../released/routing.mjs';
+import { ofCustomer } from '../released/tiers.mjs';
 import { Admin } from './lib/admin.mjs';
 import { signedIn, stranger } from './lib/people.mjs';
 import { run } from './lib/process.mjs';
@@ -224,5 +225,22 @@ test('the routing suffixes, larger holds and added edges of 10d0dfa8 go on at th
     await direct.close();
     assert.deepEqual(results.map(({ code }) => code), ['BUDGET_EXCEEDED', 'VERSION_CONFLICT', 'OK', 'OK']);
     assert.equal(await heldNanos(), 0);
+    await proveAll(cluster, stored);
+});
+
+test('the tiers of 63c1f8ae go on at the highest level', async (t) => {
+    const { cluster, stored, clock } = await openFixture(t, '63c1f8ae'), { keys } = stored;
+    await start(cluster);
+    await cluster.ctl('cluster', 'upgrade');
+
+    const { version: priceVersion } = await cluster.ctl('price', 'list');
+    const direct = await Direct.make('63c1f8ae', cluster, clock);
+    await direct.connect();
+    const rules = (await direct.send([reserve({ keys, priceVersion }, 'shop', { rules_version: 999 })]))[0].body[2];
+    const calls = [['shop', 'ann', 10], ['shop', 'cy', 10], ['pro-shop', 'bo', 20], ['pro-shop', 'di', 20], ['shop', 'vip', 50], ['shop', 'vip', 40]];
+    const results = await direct.send(calls.map(([key, customer, cents]) =>
+        reserve({ keys, priceVersion }, key, { ...ofCustomer(customer, cents), rules_version: rules })));
+    await direct.close();
+    assert.deepEqual(results.map(({ code }) => code), ['BUDGET_EXCEEDED', 'OK', 'BUDGET_EXCEEDED', 'OK', 'BUDGET_EXCEEDED', 'OK']);
     await proveAll(cluster, stored);
 });

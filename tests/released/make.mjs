@@ -20,6 +20,7 @@ import { LEAD_READS } from './leads.mjs';
 import { RELEASES } from './releases.mjs';
 import { ROUTING_READS } from './routing.mjs';
 import { SERVICE_READS } from './service.mjs';
+import { TIER_READS } from './tiers.mjs';
 
 const NODES = [1, 2, 3];
 const YEAR = new Date().getUTCFullYear() - 1; // so the history is over
@@ -190,7 +191,7 @@ async function answers(w) {
         await ask('acme', words);
     }
     const readsFromLevel = [[7, SERVICE_READS], [9, LATER_READS], [12, AGENT_READS], [15, BUDGET_READS], [17, LEAD_READS], [18, CEILING_READS],
-        [19, ROUTING_READS]];
+        [19, ROUTING_READS], [20, TIER_READS]];
     for (const [org, words] of readsFromLevel.filter(([level]) => w.level >= level).flatMap(([, reads]) => reads)) {
         await ask(org, words.replaceAll('YEAR', YEAR));
     }

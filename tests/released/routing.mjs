@@ -19,14 +19,17 @@ async function routingSuffixes(w) {
     await w.send(reserve(w, 'routed', suffixed('floor', 7 * CENT)), 'REQUEST_EXCEEDS_BUDGET');
 }
 
-/** Each hold is within a twentieth of the remaining budget, but all three together are not. Two of them stay open. */
+/**
+ * Each hold is within a twentieth of the remaining budget, but all three together are not. So from level 20 on, the later ones get
+ * less. Two of them stay open.
+ */
 async function largerHolds(w) {
     const wanting = (cents) => ({ ttl_us: 12 * HOUR_US, candidates: [{ model: 'small', amount: CENT, wanted: cents * CENT }] });
     await w.key('wonka', 'roomy', '--budget 10 --window monthly');
     const first = await hold(w, null, 'roomy', wanting(40));
     await hold(w, 'as wanted', 'roomy', wanting(40));
     await hold(w, 'less than wanted', 'roomy', wanting(81));
-    assert.equal((await w.ctl('wonka', 'org show')).held_nanos, (40 + 40 + 46) * CENT);
+    assert.equal((await w.ctl('wonka', 'org show')).held_nanos, (w.level >= 20 ? 40 + 8.3125 + 1 : 40 + 40 + 46) * CENT);
     await w.send(settle(first));
 }
 

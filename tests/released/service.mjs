@@ -21,6 +21,7 @@ import { CENT, HOUR_US, about, hold, release, settle, units } from './holds.mjs'
 import { laterService } from './later.mjs';
 import { leadService } from './leads.mjs';
 import { routingService } from './routing.mjs';
+import { tierService } from './tiers.mjs';
 
 const PASSWORD = 'a password for tests only';
 
@@ -227,6 +228,9 @@ export async function paidService(w) {
     }
     if (w.level >= 19) {
         await routingService(w, receivers.relay);
+    }
+    if (w.level >= 20) {
+        await tierService(w);
     }
     await cluster.endEdge(1);
     if (w.has('child_create')) {

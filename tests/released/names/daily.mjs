@@ -14,6 +14,14 @@ export async function gatherLaterBudgets({ org }) {
     await org('hold end --all --percent 50', ' --all');
 }
 
+/** The argument is what ServiceTour.makeOrg has returned. */
+export async function gatherTiers({ org }) {
+    await org('budget put --scope customer --subject * --window daily --limit 1 --default yes --label free', ' --default');
+    await org('budget put --scope customer --subject vip --window daily --limit 5 --label paid', ' that replaces a default');
+    await org('budget show --budget free --name vip', ' of a replaced default');
+    await org('budget list', ' with a replaced default');
+}
+
 export function gatherLaterPages(tour) {
     return each(['ca', 'cluster', 'provider/models', 'provider/changes'], (path) => tour.commands.request(path));
 }

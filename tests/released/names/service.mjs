@@ -21,7 +21,7 @@ import { nameProvidersKey } from '../agents.mjs';
 import { gatherChildren, gatherOrgFile, gatherProviders } from './agents.mjs';
 import { gatherBatches, gatherInteractions, gatherLaterApis, gatherLitellm } from './apis.mjs';
 import { gatherCeiling, gatherRestoredMachine } from './ceiling.mjs';
-import { gatherDailyJob, gatherLaterBudgets, gatherLaterPages } from './daily.mjs';
+import { gatherDailyJob, gatherLaterBudgets, gatherLaterPages, gatherTiers } from './daily.mjs';
 import { addAnswer, ask, gatherMetrics } from './http.mjs';
 import { gatherLeads, gatherLostMachine, gatherTerminalSignIn } from './leads.mjs';
 import { PRICES, each } from './tour.mjs';
@@ -38,6 +38,7 @@ export class ServiceTour {
         this.hasLeads = this.names.has('flags holdfastctl member set', '--lead');
         this.hasCeiling = this.names.has('flags holdfastctl org set', '--ceiling');
         this.hasInteractions = this.names.has('described routes of the edge', 'POST /v1beta/interactions');
+        this.hasTiers = this.names.has('flags holdfastctl budget put', '--default');
     }
 
     write(name, text) {
@@ -214,6 +215,9 @@ export class ServiceTour {
         }
         if (this.hasInteractions) {
             await gatherInteractions(this.names, cluster, orgs[0].key);
+        }
+        if (this.hasTiers) {
+            await each(orgs, gatherTiers);
         }
         for (const { send, name } of orgs) {
             await cluster.ctl('org', 'create', '--name', `${name}-gone`);
