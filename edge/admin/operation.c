@@ -189,7 +189,7 @@ static void begin(struct admin_call *c, const struct proto_identity *who)
         t->org = c->command.head.id; /* a retry makes the same one */
     else if (c->op->org == ADMIN_ORG_NONE)
         t->org = (struct proto_uuid){0};
-    else if (c->org_text == NULL || proto_str_eq(proto_str_of(c->org_text), who->org_name))
+    else if (c->org_text == NULL || admin_lookup_is_name(proto_str_of(c->org_text), who->org_name))
         t->org = who->org;
     else if (admin_lookup_begin(&t->lookup, ADMIN_UUID, proto_str_of(c->org_text)))
         t->org = t->lookup.org;

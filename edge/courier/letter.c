@@ -384,7 +384,7 @@ static void add_command(struct letter_note *n, const struct proto_item_row *r)
     const bool is_for_channel = r->kind == PROTO_ALERT_budget && r->owner == 0;
     if (!(is_for_channel || is_for_admin(r)) || r->mode == PROTO_MODE_alert_only)
         return;
-    letter_fact(n, "Command", "holdfastctl budget raise --org %s --budget %u --by AMOUNT",
+    letter_fact(n, "Command", "holdfastctl budget raise --org %s --budget \"#%u\" --by AMOUNT",
                 proto_uuid_string(&r->org).text, (unsigned)r->budget);
     if (r->scope == PROTO_SCOPE_member)
         say(n, "If it is a budget for each member, add --member ADDRESS to the command.");
@@ -552,8 +552,8 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
                     "the rest.");
     else if (r->last)
         letter_fact(n, "Note",
-                    "This is the last alert that will be sent today. Run 'holdfastctl alert "
-                    "list' to see them all.");
+                    "The daily limit is reached. Until midnight UTC, further alerts like this one "
+                    "are dropped: they are neither sent nor listed.");
 }
 
 static const char *why_mailed(const struct proto_item_row *r)

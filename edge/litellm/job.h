@@ -56,6 +56,7 @@ struct litellm_job {
     litellm_step *const *step; /* This step runs next. */
     litellm_step *then;        /* This step runs when the ledger has answered. */
     litellm_step *found_key;   /* This step runs when litellm_find_key has finished. */
+    litellm_step *found_team;  /* This step runs when the search for a `team_id` has finished. */
     /* This is the numeric id of the API key that sent the request, or 0 for an admin token. */
     uint32_t own_key;
 
@@ -71,6 +72,8 @@ struct litellm_job {
     char text[PROTO_NOTE_MAX]; /* This buffer holds note.text. */
     /* This is the numeric id of the team that the request names, or 0. */
     uint32_t team;
+    /* For a `team_id` that is also a number: that number, and the team with that id, or 0. */
+    uint32_t team_by_number, team_by_id;
     /* This comma-separated list from the request names the models that a team may use. */
     struct proto_str models;
     /* These are the terms of the budget template that the request names. */

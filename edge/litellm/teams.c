@@ -8,13 +8,30 @@
 
 /* ---- finding ---- */
 
+static void choose_team(struct litellm_job *j)
+{
+    if (j->team_by_id == 0 || j->team_by_id == j->team_by_number)
+        j->found_team(j);
+    else if (!j->exists)
+        litellm_find_number(j, PROTO_NOTE_team, j->team_by_id, j->found_team);
+    else
+        litellm_fail(j, 409, j->item != NULL ? LITELLM_team_ids : LITELLM_team_id,
+                     " is ambiguous: it is the number of team %u and the imported id of team %u",
+                     (unsigned)j->team_by_number, (unsigned)j->team_by_id);
+}
+
+static void try_number(struct litellm_job *j)
+{
+    j->team_by_id = j->exists ? j->it.row.subject : 0;
+    litellm_find_number(j, PROTO_NOTE_team, j->team_by_number, choose_team);
+}
+
+/* A team without an id has one that is made of its number. An import can store such an id, too. */
 static void find(struct litellm_job *j, struct proto_str id, litellm_step *then)
 {
-    const uint32_t number = litellm_team_number(id);
-    if (number != 0)
-        litellm_find_number(j, PROTO_NOTE_team, number, then);
-    else
-        litellm_find(j, PROTO_NOTE_team, id, then);
+    j->found_team = then;
+    j->team_by_number = litellm_team_number(id);
+    litellm_find(j, PROTO_NOTE_team, id, j->team_by_number != 0 ? try_number : then);
 }
 
 static void take_team(struct litellm_job *j)

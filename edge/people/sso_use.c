@@ -156,8 +156,10 @@ static bool is_found(struct admin_call *c, const struct ledger_answer *a, admin_
         admin_call_ask(c, again);
         return false;
     }
-    const bool found = admin_lookup_end(l, why) == NULL && l->hits == 1;
-    if (!found && l->hits == 0 && l->alike[0] != '\0')
+    const bool found = admin_lookup_end(l, why) == NULL && (l->hits == 1 || l->has_mark);
+    if (l->is_ambiguous && l->hits <= 1)
+        sso_visit_fail(v, 503, "sso_config", "[sso %s]: %s", v->section->name, why);
+    else if (!found && l->hits == 0 && l->alike[0] != '\0')
         sso_visit_fail(v, 503, "sso_config", "[sso %s] names the %s '%.*s', but it is spelled '%s'",
                        v->section->name, l->what, (int)l->want.n, l->want.p, l->alike);
     else if (!found)

@@ -150,14 +150,14 @@ static const struct admin_operation operations[] = {
      .query = PROTO_QUERY_member_budgets, .fields = members, .row = row, .rows = "budgets"},
     {"show", "Shows how much is left in a budget, or for one name in a budget with subject *.",
      .query = PROTO_QUERY_budget, .fields = show, .complete = complete_show, .row = row,
-     .example = "--budget 4 --name customer-17"},
+     .example = "--budget '#4' --name customer-17"},
     {"raise", "Raises a budget's limit for the current window.", .command = PROTO_CMD_budget_raise,
      .fields = raise, .complete = complete_raise,
      .notes = "The normal limit applies again in the next window. If the window is absolute, the "
               "raise does not expire. A team lead can raise the budgets of team members, within "
               "the team budget.",
-     .example = "--budget 3 --by 50 --reason release"},
+     .example = "--budget '#3' --by 50 --reason release"},
     {"delete", "Deletes a budget.", .command = PROTO_CMD_budget_delete, .fields = delete,
-     .example = "--budget 3"},
+     .example = "--budget '#3'"},
     {0}};
 const struct admin_noun admin_budget = {"budget", "Manages spending limits.", operations};

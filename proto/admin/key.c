@@ -143,7 +143,7 @@ static const struct admin_operation operations[] = {
          "A team lead can block the team's keys, and unblock keys that were blocked by a lead.",
      .example = "--key notebook --models gpt-4o-mini"},
     {"revoke", "Revokes a key immediately.", .command = PROTO_CMD_key_revoke, .fields = revoke,
-     .now = {"revoked", true}, .example = "--key 3 --reason leaked"},
+     .now = {"revoked", true}, .example = "--key '#3' --reason leaked"},
     {"rotate", "Replaces the secret of a key, keeping its budgets, limits and history.",
      .command = PROTO_CMD_key_rotate, .fields = rotate, .complete = complete_rotate,
      .shows = "api_key", .tells = rotated,

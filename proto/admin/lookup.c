@@ -6,7 +6,7 @@
 #include "proto/text/plain.h"
 
 #include <stdio.h>
-#include <strings.h>
+#include <sys/param.h>
 
 /* Records that have a number and a name. */
 static const struct kind {
@@ -44,24 +44,44 @@ struct proto_str admin_lookup_name(enum admin_kind kind, const union admin_row *
                 : *(const struct proto_str *)(const void *)(at + kinds[kind].name);
 }
 
-/* A whole decimal number up to UINT32_MAX; 0: not one. */
-static uint32_t number_of(const char *text, uint32_t n)
+struct proto_str admin_lookup_forced_name(struct proto_str text)
+{
+    const uint32_t n = sizeof ADMIN_NAME_PREFIX - 1;
+    if (text.n <= n || memcmp(text.p, ADMIN_NAME_PREFIX, n) != 0)
+        return proto_str_of("");
+    return (struct proto_str){text.p + n, text.n - n};
+}
+
+bool admin_lookup_is_name(struct proto_str text, struct proto_str name)
+{
+    return proto_str_eq(text, name) ||
+           (name.n > 0 && proto_str_eq(admin_lookup_forced_name(text), name));
+}
+
+static bool has_mark(struct proto_str text)
+{
+    return text.n > 0 && text.p[0] == '#';
+}
+
+/* Reads "3" or "#3", up to UINT32_MAX. Returns 0 for any other text. */
+static uint32_t number_of(struct proto_str text)
 {
     uint64_t v = 0;
-    for (uint32_t i = 0; i < n; i++) {
-        if (text[i] < '0' || text[i] > '9' || v > UINT32_MAX)
+    for (uint32_t i = has_mark(text) ? 1 : 0; i < text.n; i++) {
+        if (text.p[i] < '0' || text.p[i] > '9' || v > UINT32_MAX)
             return 0;
-        v = v * 10 + (unsigned)(text[i] - '0');
+        v = v * 10 + (unsigned)(text.p[i] - '0');
     }
     return v <= UINT32_MAX ? (uint32_t)v : 0;
 }
 
-/* "#3" is always a number. "3" is key or budget 3 if that is neither revoked nor deleted. Otherwise
- * it is a name if a record has it, else a number. */
 bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct proto_str text)
 {
-    *l = (struct admin_lookup){
-        .kind = kind, .query = kinds[kind].query, .what = kinds[kind].what, .want = text};
+    *l = (struct admin_lookup){.kind = kind,
+                               .query = kinds[kind].query,
+                               .what = kinds[kind].what,
+                               .want = text,
+                               .forced = admin_lookup_forced_name(text)};
     text = proto_plain_trim(text);
     if (kind == ADMIN_UUID)
         return proto_uuid_parse(text, &l->org);
@@ -69,16 +89,15 @@ bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct pro
         (void)proto_key_public(text, &l->want);
     if (kind == ADMIN_KEY && proto_key_is_child(text)) /* Its public part would name its root. */
         l->want.n += sizeof PROTO_CHILD_MARK;
-    if (text.n > 0 && text.p[0] == '#')
-        l->number = number_of(text.p + 1, text.n - 1);
-    l->same_number = number_of(text.p, text.n);
-    if (kind == ADMIN_MEMBER && proto_str_eq(text, proto_str_of("me"))) {
+    l->same_number = number_of(text);
+    l->has_mark = l->same_number != 0 && has_mark(text);
+    const bool has_names = kinds[kind].name != 0;
+    if (!has_names || text.n > PROTO_NAME_MAX)
+        l->number = l->same_number;
+    if (kind == ADMIN_MEMBER && proto_str_eq(text, proto_str_of("me")))
         l->query = PROTO_QUERY_whoami;
-    } else if (kind == ADMIN_MEMBER ||
-               kind == ADMIN_INVITE) { /* the ledger finds an address itself */
-        l->number = l->number != 0 ? l->number : l->same_number;
+    else if (!has_names) /* the ledger finds an address itself */
         l->name = text;
-    }
     return l->number != 0;
 }
 
@@ -98,11 +117,11 @@ static void hit(struct admin_lookup *l, const union admin_row *row, uint32_t num
 }
 
 /* The first exact name drops the hits that had other blanks. */
-static bool is_named(struct admin_lookup *l, struct proto_str name, bool dead)
+static bool is_named(struct admin_lookup *l, struct proto_str typed, struct proto_str name,
+                     bool dead)
 {
-    const struct proto_str has = proto_plain_trim(name), want = proto_plain_trim(l->want);
-    const bool exact = proto_str_eq(name, l->want);
-    const bool alike = has.n > 0 && has.n == want.n && strncasecmp(has.p, want.p, has.n) == 0;
+    const struct proto_str has = proto_plain_trim(name), want = proto_plain_trim(typed);
+    const bool exact = proto_str_eq(name, typed);
     if ((!dead || !l->alike[0]) && admin_names_alike(has, want))
         (void)snprintf(l->alike, sizeof l->alike, "%.*s", (int)has.n, has.p);
     if (exact && !dead && !l->exact) {
@@ -110,7 +129,16 @@ static bool is_named(struct admin_lookup *l, struct proto_str name, bool dead)
         l->hits = 0;
         l->shown[0] = '\0';
     }
-    return exact || (alike && !l->exact && proto_str_eq(has, want));
+    return exact || (has.n > 0 && !l->exact && proto_str_eq(has, want));
+}
+
+static void compare_number(struct admin_lookup *l, uint32_t number, struct proto_str name)
+{
+    if (number == l->same_number)
+        l->number_taken = true;
+    name = proto_plain_trim(name);
+    if (has_mark(name) && number_of(name) == l->same_number && name.n > l->longest_mark)
+        l->longest_mark = name.n;
 }
 
 void admin_lookup_compare(struct admin_lookup *l, const union admin_row *row)
@@ -131,15 +159,17 @@ void admin_lookup_compare(struct admin_lookup *l, const union admin_row *row)
     const bool dead = k->dead != 0 && *(const bool *)(const void *)(at + k->dead);
     const struct proto_str name = *(const struct proto_str *)(const void *)(at + k->name);
     const bool public = l->kind == ADMIN_KEY && proto_str_eq(row->keys.public, l->want);
-    const bool named = is_named(l, public ? row->keys.public : name, dead && !public);
-    if (!dead && number == l->same_number && (l->kind == ADMIN_KEY || l->kind == ADMIN_BUDGET))
-        l->number_wins = true;
+    const bool by_forced = l->forced.n > 0 && is_named(l, l->forced, name, dead);
+    const bool by_want = is_named(l, l->want, public ? row->keys.public : name, dead && !public);
+    const bool named = by_forced || by_want;
+    l->fits_forced |= by_forced;
+    l->fits_want |= by_want;
+    if (l->same_number != 0)
+        compare_number(l, number, name);
     if (public || (named && !dead))
         hit(l, row, number);
-    else if (named)
+    else if (named && (l->dead == 0 || number != l->same_number))
         l->dead = number;
-    else if (!dead && number == l->same_number)
-        l->number_taken = true;
     if (named && l->hits == 0 && l->kind == ADMIN_UUID)
         l->org = row->orgs.org;
 }
@@ -153,24 +183,28 @@ bool admin_lookup_row(struct admin_lookup *l, struct proto_str bytes)
     return true;
 }
 
-/* A revoked key is found by its label if no other key has that. So is a deleted org. */
 const char *admin_lookup_end(struct admin_lookup *l, char why[ADMIN_WHY_MAX])
 {
     const bool org = l->kind == ADMIN_UUID;
     const int n = l->want.n <= PROTO_NAME_MAX ? (int)l->want.n : 0;
-    if (l->number_wins) {
-        l->number = l->same_number;
-        return NULL;
-    }
     if (l->hits == 0)
-        l->number = l->same_number ? l->same_number : l->dead;
-    if (l->hits > 1)
+        l->number = l->dead != 0 ? l->dead : l->same_number;
+    const bool two_names = l->fits_want && l->fits_forced;
+    const bool name_and_number = l->number_taken && l->number != l->same_number;
+    l->is_ambiguous = two_names || l->hits > 1 || name_and_number;
+    if (two_names)
+        snprintf(why, ADMIN_WHY_MAX, "one %s is called '%.*s' and another '%.*s': give the %s",
+                 l->what, n, l->want.p, (int)MIN(l->forced.n, PROTO_NAME_MAX), l->forced.p,
+                 org ? "UUID" : "number");
+    else if (l->hits > 1)
         snprintf(why, ADMIN_WHY_MAX, "%u %ss are called '%.*s': give the %s (%s)", l->hits, l->what,
                  n, l->want.p, org ? "UUID" : "number", l->shown);
-    else if (l->hits == 1 && l->number_taken)
+    else if (name_and_number)
         snprintf(why, ADMIN_WHY_MAX,
-                 "'%u' is the number of one %s and the name of another: give #%u or #%s",
-                 (unsigned)l->same_number, l->what, (unsigned)l->same_number, l->shown);
+                 "'%.*s' is the number of one %s and the name of another: give \"#%0*u\" for the "
+                 "number, or \"" ADMIN_NAME_PREFIX "%.*s\" for the name",
+                 n, l->want.p, l->what, (int)l->longest_mark, (unsigned)l->same_number, n,
+                 l->want.p);
     else if (l->number != 0)
         return NULL;
     else if (l->query == PROTO_QUERY_whoami)
@@ -186,5 +220,5 @@ const char *admin_lookup_end(struct admin_lookup *l, char why[ADMIN_WHY_MAX])
                  "no such member ('member list' shows all, 'invite list' who has not accepted)");
     else /* the text may be a secret */
         snprintf(why, ADMIN_WHY_MAX, "no such %s ('%s list' shows all)", l->what, l->what);
-    return l->hits > 0 ? "ambiguous" : kinds[l->kind].unknown;
+    return l->is_ambiguous ? "ambiguous" : kinds[l->kind].unknown;
 }

@@ -373,7 +373,10 @@ static void put_operation(yyjson_mut_doc *doc, yyjson_mut_val *paths, const stru
 }
 
 static const char frame[] =
-    "{'openapi':'3.1.0','info':{'title':'Holdfast admin API','version':'1'},"
+    "{'openapi':'3.1.0','info':{'title':'Holdfast admin API','version':'1',"
+    " 'description':'A field that selects a record takes an integer, which is always its number, "
+    "or a string. A string is a name, or a number such as `3` or `#3`. `name:3` is the name `3`. "
+    "A string that fits two records is refused with 409 `ambiguous`.'},"
     "'security':[{'token':[]},{'session':[]}],"
     "'components':{"
     " 'securitySchemes':{"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/refusal.h"
 
+#include "proto/admin/lookup.h"
 #include "proto/admin/statement/paper.h"
 #include "proto/base/clock.h"
 #include "proto/budget.h"
@@ -57,8 +58,8 @@ static const struct saying of_commands[] = {
     {OF(channel_put, QUOTA_EXCEEDED),
      SAYS("an organisation can have at most # channels: delete one first", CORE_CHANNELS_MAX)},
     {OF(channel_test, QUOTA_EXCEEDED),
-     SAYS("an organisation can have at most # alerts a day (UTC), and # messages that wait or have "
-          "failed ('outbox list' shows them)",
+     SAYS("an organisation can have at most # alerts of one sort a day (UTC), and # messages that "
+          "wait or have failed ('outbox list' shows them)",
           CORE_ALERTS_MAX, CORE_ITEMS_MAX)},
     {OF(token_create, QUOTA_EXCEEDED),
      SAYS("an organisation can have at most # admin tokens, expired ones included: revoke one "
@@ -525,7 +526,7 @@ static bool conflict(struct refusal *r, const struct proto_command *c,
     if (put && !below)
         proto_text_printf(&r->text,
                           ", but that budget still applies; 'holdfastctl budget put --org %s "
-                          "--budget %u --limit %s' raises it just enough",
+                          "--budget " ADMIN_NUMBER_WORD " --limit %s' raises it just enough",
                           proto_uuid_string(&c->head.org).text, other->budget,
                           proto_dollars(c->body.budget_put.limit).text);
     return true;

@@ -38,6 +38,7 @@ struct base_conf {
     int line;
     bool too_long;                    /* that line, at which reading has stopped */
     char section[BASE_CONF_LINE_MAX]; /* the one that is being read */
+    char key[BASE_CONF_LINE_MAX];     /* of that line, if hide_colons has changed it */
 };
 
 static bool warns_in_log;
@@ -136,8 +137,9 @@ static int add_entry(struct base_conf *c, const char *name, const char *value)
 
 static int on_key(void *user, const char *section, const char *name, const char *value)
 {
+    struct base_conf *c = user;
     (void)section; /* see note_section */
-    return add_entry(user, name, value ? value : "");
+    return add_entry(c, c->key[0] ? c->key : name, value ? value : "");
 }
 
 /* inih cuts a section's name at 49 bytes, and does not report a section without keys. So the name is
@@ -149,6 +151,19 @@ static void note_section(struct base_conf *c, const char *line)
     snprintf(c->section, sizeof c->section, "%.*s", (int)strcspn(line + 1, "]"), line + 1);
     if (!find(c, c->section, "") && add_entry(c, "", ""))
         c->entries[c->n - 1].known = true;
+}
+
+/* inih ends a key at a colon, too. But in `team.NAME = VALUE`, the name may contain colons. */
+static void hide_colons(struct base_conf *c, char *line)
+{
+    const size_t colon = strcspn(line, ":"), end = strcspn(line, "=;");
+    c->key[0] = '\0';
+    if (*line == '[' || colon >= end || line[end] != '=' || !memchr(line, '.', colon))
+        return;
+    if (line[end - 1] != ' ' && line[end - 1] != '\t') /* as in `team.lab: groups:CN=Lab` */
+        return;
+    snprintf(c->key, sizeof c->key, "%.*s", (int)end, line);
+    memset(line, '_', end);
 }
 
 /* Gives inih whole lines without indentation. It would take the rest of a long line for another
@@ -171,6 +186,7 @@ static char *next_line(char *out, int room, void *stream)
     memcpy(out, line, n);
     memcpy(out + n, "\n", 2);
     note_section(c, out);
+    hide_colons(c, out);
     return out;
 }
 

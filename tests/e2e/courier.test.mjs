@@ -102,7 +102,7 @@ test('F20_a_mail_says_what_is_spent_until_when_and_what_to_do', async (t) => {
 
     // There is no dashboard to link to.
     const [, command] = /^Command: holdfastctl (.*) AMOUNT\r$/m.exec(text);
-    await cluster.ctl(...command.split(' '), '3');
+    await type(cluster, `holdfastctl ${command} 3`);
     assert.equal((await org.ctl('budget', 'show', '--budget', `${budget}`)).raised, '3.00');
     await org.budget('env', '*', '0.002', '--alert-at', '50');
     await post(cluster.edgeUrl(1), (await org.key('web', '--env', 'prod')).api_key, chat('flat'));

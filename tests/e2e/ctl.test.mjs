@@ -89,7 +89,7 @@ test('F14_F37_a_limit_above_its_parents_is_refused_or_overridden_and_the_parent_
     const parent = await org.budget('team', 'research', '0.002');
     const error = await refused('LIMIT_EXCEEDS_PARENT',
         org.tryCtl('budget', 'put', '--scope', 'key', '--subject', '1', '--window', 'absolute', '--limit', '0.005'));
-    assert.match(error.message, new RegExp(`budget ${parent} allows 0\\.002; --override sets it anyway, .*'holdfastctl budget put --org ${org.org} --budget ${parent} --limit 0\\.005'`));
+    assert.match(error.message, new RegExp(`budget ${parent} allows 0\\.002; --override sets it anyway, .*'holdfastctl budget put --org ${org.org} --budget "#${parent}" --limit 0\\.005'`));
     const child = await org.ctl('budget', 'put', '--scope', 'key', '--subject', '1', '--window', 'absolute',
         '--limit', '0.005', '--override');
     assert.equal(child.override, true);
@@ -189,17 +189,10 @@ test('F38_a_key_is_named_by_its_label_and_changes_without_a_new_text', async () 
     assert.equal((await org.ctl('key', 'revoke', '--key', 'night job')).key, 2); // the one that is not revoked
 });
 
-test('a_number_names_its_key_or_budget_before_a_label_does', async () => {
-    const org = await Tenant.create(cluster, 'numbers');
-    const keys = [await org.key('1', '--models', ''), await org.key('1', '--models', 'flat,'), await org.key('2')];
-    assert.deepEqual(keys.slice(0, 2).map((key) => key.models), [[], ['flat']]);
-    assert.equal((await org.ctl('key', 'set', '--key', '2', '--env', 'a')).key, 2);
-    assert.equal((await org.ctl('key', 'revoke', '--key', '1')).key, 1);
-    assert.equal((await org.ctl('key', 'set', '--key', '1', '--env', 'b')).key, 2); // key 1 is revoked
-    const put = async (label) => (await org.ctl('budget', 'put', '--scope', 'org', '--limit', '1', '--label', label)).budget;
-    const first = await put('first');
-    await put(String(first));
-    assert.equal((await org.ctl('budget', 'show', '--budget', String(first))).label, 'first');
+test('key create takes an empty list of models, and a list that ends with a comma', async () => {
+    const org = await Tenant.create(cluster, 'lists');
+    const keys = [await org.key('all', '--models', ''), await org.key('one', '--models', 'flat,')];
+    assert.deepEqual(keys.map((key) => key.models), [[], ['flat']]);
 });
 
 test('org_set_also_tells_settings_that_were_not_given', async () => {

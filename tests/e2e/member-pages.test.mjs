@@ -11,6 +11,7 @@ import { join, secretOf, signedIn, startWithPeople, stranger } from './lib/peopl
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { files } from './lib/programs.mjs';
+import { type } from './lib/receivers.mjs';
 import { chat, nanos, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -191,7 +192,7 @@ test('F14_the_form_has_the_command_that_raises_the_parent', async () => {
     await submit();
     const [, command] = (await dialog.getByText('holdfastctl').textContent()).match(/holdfastctl (budget put .* --limit 70000\.00)/);
     await look('raise-parent');
-    await cluster.ctl(...command.split(' '));
+    await type(cluster, `holdfastctl ${command}`);
     await finish();
     await act('Delete large');
 });
@@ -238,7 +239,7 @@ test('F90_the_form_gives_a_team_a_default_beside_that_of_the_org', async () => {
 
 test('F46_only_the_operator_sets_the_time_zone_of_a_tenant', async () => {
     await be(owner, 'settings');
-    await shows('sudo holdfastctl org set --org acme --time-zone');
+    await shows(`sudo holdfastctl org set --org ${acme.org} --time-zone`);
     assert.equal((await owner.send('org/set', { time_zone: '+02:00' })).status, 403);
     await be(signedIn(url, await stranger(url).start((await cluster.ctl('web')).link)), 'settings?org=acme');
     await act('Change time zone', { 'Time zone': 'Etc/UTC' });
@@ -251,7 +252,7 @@ test('the page Settings names the ceiling, and only the operator changes it', as
     await until('the leader to have heard the edges', async () => (await acme.tryCtl('org', 'set', '--ceiling', 'strict')).status === 0);
     await acme.ctl('org', 'set', '--ceiling', 'standard', '--provisional-prices', 'yes');
     await be(owner, 'settings');
-    await shows('sudo holdfastctl org set --org acme --ceiling strict --provisional-prices no');
+    await shows(`sudo holdfastctl org set --org ${acme.org} --ceiling strict --provisional-prices no`);
     await look('ceiling-of-owner');
     await be(signedIn(url, await stranger(url).start((await cluster.ctl('web')).link)), 'settings?org=acme');
     await fill('Change ceiling');

@@ -20,7 +20,12 @@ admin = groups:llm-admins, email:Boss@example.com
 team.research = groups:ml
 team.Data Platform = groups:data, groups:ml
 team.gone = groups:gone
-team.RESEARCH = groups:loud`;
+team.RESEARCH = groups:loud
+team.1 = groups:either
+team.name:1 = groups:named
+team.#1 = groups:numbered
+team.R&D: ML = groups:colon ; a comment
+team.name: groups:CN=Old`;
 
 const corp = await startProvider({ after });
 const plain = await startProvider({ after }, { method: 'client_secret_post', thin: false });
@@ -177,6 +182,16 @@ test('role and team follow the claims', async () => {
     refused(await attempt('cat', { groups: ['staff', 'gone'] }), 'sso_config', /the team 'gone', but none has that name/);
     refused(await attempt('cat', { groups: ['staff', 'loud'] }), 'sso_config', /the team 'RESEARCH', but it is spelled 'research'/);
     refused(await attempt('cat', staff, { name: 'spare' }), 'sso_config', /the organisation 'nobody'/);
+});
+
+test('F117 a rule for a team whose name is the number of another team must say which it means', async () => {
+    for (const name of ['1', 'R&D: ML', 'name']) {
+        await acme.ctl('team', 'create', '--name', name);
+    }
+    refused(await attempt('cat', { groups: ['staff', 'either'] }), 'sso_config', /give "#1" for the number, or "name:1" for the name/);
+    for (const [group, team] of [['numbered', 'research'], ['named', '1'], ['colon', 'R&D: ML'], ['CN=Old', 'name']]) {
+        assert.equal((await whoIs('cat', { groups: ['staff', group] })).team_name, team);
+    }
 });
 
 test('F102 an SSO rule moves a sign-in\'s key with its member', async () => {

@@ -372,3 +372,23 @@ test('F102_Members_offers_Raise_beside_a_refused_person_who_has_no_member_budget
     await submit('Raise');
     assert.equal(await call(person), 200);
 });
+
+test('F117 the dashboard selects a key by its number, whatever other keys are called', async () => {
+    const shop = await acme.key('shop');
+    for (const label of [String(shop.key), `#${shop.key}`]) {
+        await acme.key(label);
+    }
+    assert.equal(await call({ key: shop.api_key }), 200);
+    await be(admin, '#/keys');
+    await main.getByRole('link', { name: 'shop', exact: true }).click();
+    await titled(page, 'Usage');
+    await upToDate(page);
+    assert.match(await main.innerText(), /Key: shop[^]*\$1\.00/);
+    await be(admin, '#/limits');
+    await pressButton(page, 'New limit');
+    await dialog.getByLabel('Applies to').selectOption('key');
+    await dialog.getByLabel('Which key').selectOption({ label: 'shop' });
+    await dialog.locator('[name=rpm]').fill('7');
+    await submit('Save');
+    assert.equal((await acme.ctl('limit', 'list')).limits.find(({ rpm }) => rpm === 7).subject, shop.key);
+});

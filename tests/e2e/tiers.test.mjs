@@ -66,7 +66,7 @@ test('F115_a_paying_customer_gets_more_than_the_default_and_each_product_has_its
 test('F115_budget_put_warns_of_a_budget_for_each_name_that_still_binds', async () => {
     const { org, keys, put } = await makeOrg('unmarked');
     const each = (await put('*', '0.10')).budget;
-    assert.match((await put('vip', '5')).notice, new RegExp(`budget ${each} still limits each customer to \\$0.10 .*--budget ${each} --default yes`));
+    assert.match((await put('vip', '5')).notice, new RegExp(`budget ${each} still limits each customer to \\$0.10 .*--budget "#${each}" --default yes`));
     assert.doesNotMatch((await put('poor', '0.05')).notice, /still limits/);
     assert.equal(await served(org, keys.chat, 'vip'), 1);
     assert.match((await org.ctl('budget', 'put', '--budget', String(each), '--limit', '0.11')).notice, /also binds where a narrower one allows more \(1 does\)/);

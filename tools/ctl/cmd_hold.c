@@ -77,4 +77,4 @@ const struct args_command cmd_hold_release = {
         "of what the provider bills, so a stream in progress finishes for free. To avoid that, "
         "wait until the hold deadlines have passed, by which time the edge has charged the stream. "
         "Running batches are skipped, because an edge cancels and settles them.",
-    .example = "holdfastctl hold release --org acme --key 3 --reason stolen"};
+    .example = "holdfastctl hold release --org acme --key '#3' --reason stolen"};

@@ -39,9 +39,10 @@ static bool is_changed(yyjson_mut_val *row, const char *noun, struct proto_str n
     (void)snprintf(number, sizeof number, "#%u",
                    (unsigned)yyjson_mut_get_uint(yyjson_mut_obj_get(row, noun)));
     which = proto_name_trim(which);
-    return which.n > 0 && (proto_str_eq(which, name) || proto_str_eq(which, proto_str_of(number)) ||
-                           proto_str_eq(which, proto_str_of(number + 1)) ||
-                           proto_str_eq(which, admin_text_of(row, "public")));
+    return which.n > 0 &&
+           (admin_lookup_is_name(which, name) || proto_str_eq(which, proto_str_of(number)) ||
+            proto_str_eq(which, proto_str_of(number + 1)) ||
+            proto_str_eq(which, admin_text_of(row, "public")));
 }
 
 static bool says_yes(void)

@@ -5,7 +5,7 @@
  */
 #include "tools/run/run.h"
 
-#include "proto/admin/admin.h"
+#include "proto/admin/lookup.h"
 #include "proto/base/random.h"
 #include "proto/base/terminal.h"
 #include "proto/text/printed.h"
@@ -69,10 +69,11 @@ bool run_parent_is_of_other_org(const struct run *r)
     const struct run_request request = {.method = "GET", .path = "/v1/key", .key = r->parent_key};
     const struct run_response response = ask(r, &request);
     const char *wanted = args_text(r->args, "org"), *uuid = run_json_text(response.body, "/org");
+    const struct proto_str name = proto_str_of(run_json_text(response.body, "/org_name"));
     bool is_other = false;
     if (uuid[0] != '\0')
-        is_other = strcasecmp(wanted, uuid) != 0 &&
-                   strcmp(wanted, run_json_text(response.body, "/org_name")) != 0;
+        is_other =
+            strcasecmp(wanted, uuid) != 0 && !admin_lookup_is_name(proto_str_of(wanted), name);
     else if (response.status == 200) /* The edge is older. */
         warnx("--org is not checked: the run counts in the organisation of the outer run");
     yyjson_doc_free(response.body);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The admin API. The session is a cookie that no script can read.
 import { sentence } from './format.js';
+import { forBody, forQuery } from './numbers.js';
 import { queryString, route } from './route.js';
 
 /** @import { Answer, Noun, Path, Row } from '../answers.ts' */
@@ -27,7 +28,7 @@ export class ApiError extends Error {
 export const onRefusal = { forbidden() {}, notFresh: async () => false };
 
 /** Only an operator's address names an organisation. For all others the session does. */
-export const url = (path, query) => `admin/v1/${path}${queryString({ org: route().query.org, ...query })}`;
+export const url = (path, query) => `admin/v1/${path}${queryString({ org: route().query.org, ...forQuery(query) })}`;
 
 const rowsOf = (lines) => lines.split('\n').filter(Boolean).map((line) => JSON.parse(line));
 
@@ -60,7 +61,7 @@ const SILENT_CHANGE = 'Holdfast did not respond. Check whether the change was ma
 
 /** @type {(body: object, token?: string) => RequestInit} */
 const posting = (body, token) => ({
-    method: 'POST', headers: { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) }, body: JSON.stringify(body),
+    method: 'POST', headers: { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) }, body: JSON.stringify(forBody(body)),
 });
 
 /** @type {<P extends Path>(path: P, body?: object, query?: object) => Promise<Answer<P>>} */

@@ -156,11 +156,12 @@ static struct of_team of_team(const struct proto_budget_row *b)
 
 static void tell_capped(struct admin_advice *a, const struct proto_budget_row *each)
 {
-    char remedy[sizeof "to let this budget replace it: 'budget put --budget 4294967295 "
+    char remedy[sizeof "to let this budget replace it: 'budget put --budget \"#4294967295\" "
                        "--default yes'"];
     const char *why = remedy;
     (void)snprintf(remedy, sizeof remedy,
-                   "to let this budget replace it: 'budget put --budget %u --default yes'",
+                   "to let this budget replace it: 'budget put --budget " ADMIN_NUMBER_WORD
+                   " --default yes'",
                    (unsigned)each->budget);
     if (a->budget.mode == PROTO_MODE_alert_only)
         why = "a budget that only alerts does not replace it";
@@ -262,7 +263,7 @@ bool advice_defaults(struct admin_advice *a)
     if (a->capped > 0)
         advice_say(a, a->out,
                    "this budget also binds where a narrower one allows more (%u %s); to let those "
-                   "replace it: 'budget put --budget %u --default yes'",
+                   "replace it: 'budget put --budget " ADMIN_NUMBER_WORD " --default yes'",
                    a->capped, a->capped == 1 ? "does" : "do", (unsigned)a->budget.budget);
     if (a->command.body.budget_put.invited)
         advice_say(a, a->out, "this person is invited, and has this budget from the first call on");

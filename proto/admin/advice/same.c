@@ -94,7 +94,7 @@ bool advice_same(struct admin_advice *a)
     if (a->sibling != 0)
         advice_say(a, a->out,
                    "budget %u limits the same calls, and they must fit both; to change it: 'budget "
-                   "put --budget %u'",
+                   "put --budget " ADMIN_NUMBER_WORD "'",
                    (unsigned)a->sibling, (unsigned)a->sibling);
     if (a->same_name > 1)
         advice_say(a, a->out, "%u %ss have this name now: use the %s instead", a->same_name, l.what,

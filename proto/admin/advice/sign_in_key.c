@@ -117,7 +117,7 @@ static void put_wider_rule(struct proto_text *t, const struct admin_advice *a,
     else
         proto_text_put(t, "prompt put --text TEXT");
     if (key->team != 0)
-        put_word(t, " --scope team --subject ", key->team_name);
+        proto_text_printf(t, " --scope team --subject " ADMIN_NUMBER_WORD, (unsigned)key->team);
     else
         proto_text_put(t, " --scope org");
 }

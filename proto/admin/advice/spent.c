@@ -349,7 +349,7 @@ static bool tell_failure(struct admin_advice *a, const char *cause)
         yyjson_mut_obj_add_bool(a->doc, a->out, "counted", false);
         advice_say(a, a->out,
                    "what was spent before is not counted: %s; to count it later: 'budget put "
-                   "--budget %u --count-spent'",
+                   "--budget " ADMIN_NUMBER_WORD " --count-spent'",
                    cause, (unsigned)a->number);
     } else {
         const bool may_inherit = (is_default(a) && a->budget.team != 0) || a->budget.member != 0;
@@ -366,7 +366,7 @@ static bool tell_ignored(struct admin_advice *a, int64_t ignored)
     admin_put_money(a->doc, a->out, "spent_before", ignored);
     advice_say(a, a->out,
                "%s$%s was spent in this window before, and the budget ignores it; to count it: "
-               "'budget put --budget %u --count-spent'",
+               "'budget put --budget " ADMIN_NUMBER_WORD " --count-spent'",
                a->lacks_calls ? "at least " : "", proto_dollars(ignored).text, (unsigned)a->number);
     return true;
 }

@@ -19,6 +19,8 @@ static bool find(void *ctx, enum admin_kind kind, struct proto_str text, uint32_
     struct admin_task *t = ctx;
     if (admin_lookup_begin(&t->lookup, kind, text))
         *number = t->lookup.number;
+    else if (kind == ADMIN_TEAM && t->own_key != 0 && t->lookup.has_mark)
+        *number = t->lookup.same_number; /* An API key may not list teams, so it means no name. */
     else if (t->n_used < t->n_found)
         *number = t->found[t->n_used++];
     else
@@ -54,13 +56,19 @@ static void explain_invitee(struct admin_task *t)
 
 static void end_lookup(struct admin_task *t)
 {
+    const struct update_kind *update = t->op && t->noun ? admin_update_kind(t) : NULL;
     t->error = admin_lookup_end(&t->lookup, t->why);
-    if (t->error && t->lookup.hits == 0) {
+    if (update && !t->lookup.is_ambiguous && admin_update_take_forced_name(t, update)) {
+        t->error = NULL;
+        t->then = admin_task_read;
+        return;
+    }
+    if (t->error && !t->lookup.is_ambiguous) {
         explain_star(t);
         explain_invitee(t);
     }
     if (t->error)
-        t->status = t->lookup.hits > 0 ? 409 : 404;
+        t->status = t->lookup.is_ambiguous ? 409 : 404;
     else if (t->lookup.kind == ADMIN_UUID)
         t->org = t->lookup.org;
     else
@@ -101,7 +109,7 @@ static void look_up_any_key(struct admin_task *t)
 {
     const struct admin_lookup *l = &t->lookup;
     const struct proto_query q = {.head.kind = PROTO_QUERY_keys};
-    if (t->led_team != 0 && l->hits == 0 && l->dead == 0 && l->same_number == 0)
+    if (t->led_team != 0 && l->hits == 0 && l->dead == 0 && !l->number_taken)
         admin_task_ask(t, &q, compare_name, end_lookup);
     else
         end_lookup(t);

@@ -18,19 +18,38 @@ bool update_conflict(struct admin_task *t, const char *format, ...)
     return admin_task_fail(t, 409, "conflict", why);
 }
 
-/* `--budget NAME` means `--label NAME` here, because no budget may have that name yet. */
-void admin_update_prepare(struct admin_task *t, const struct update_kind *kind)
+/* `--budget NAME` means `--label NAME` here, because no budget may have that name yet. Returns false
+ * if the request gives another label. */
+static bool use_as_label(struct admin_task *t, const struct update_kind *kind,
+                         struct proto_str name)
 {
     yyjson_mut_val *request = t->reader.object;
-    const struct proto_str which = proto_plain_trim(admin_text_of(request, t->noun->name));
-    const bool is_name = which.n > 0 && strspn(which.p, "#0123456789") < which.n;
-    if (!is_name || strcmp(t->op->verb, "put") != 0)
-        return;
     const struct proto_str label = admin_text_of(request, kind->name_field);
-    if (yyjson_mut_obj_get(request, kind->name_field) && !proto_str_eq(label, which))
-        return;
-    admin_put_text(t->reader.doc, request, kind->name_field, which);
+    if (strcmp(t->op->verb, "put") != 0)
+        return false;
+    if (yyjson_mut_obj_get(request, kind->name_field) && !proto_str_eq(label, name))
+        return false;
+    admin_put_text(t->reader.doc, request, kind->name_field, name);
     yyjson_mut_obj_remove_key(request, t->noun->name);
+    return true;
+}
+
+void admin_update_prepare(struct admin_task *t, const struct update_kind *kind)
+{
+    const struct proto_str which = admin_text_of(t->reader.object, t->noun->name);
+    const struct proto_str name = proto_plain_trim(which);
+    const bool may_be_number = name.n == 0 || strspn(name.p, "#0123456789") >= name.n;
+    if (!may_be_number && admin_lookup_forced_name(which).n == 0)
+        (void)use_as_label(t, kind, name);
+}
+
+bool admin_update_take_forced_name(struct admin_task *t, const struct update_kind *kind)
+{
+    const struct admin_lookup *l = &t->lookup;
+    if (l->forced.n == 0 || strcmp(l->what, t->noun->name) != 0)
+        return false;
+    const struct proto_str name = l->fits_want ? l->want : l->forced;
+    return use_as_label(t, kind, proto_plain_trim(name));
 }
 
 void admin_update_begin(struct admin_task *t, const struct update_kind *kind, admin_stage *read)

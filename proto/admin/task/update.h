@@ -61,6 +61,9 @@ struct admin_update {
 const struct update_kind *admin_update_kind(const struct admin_task *t);
 /* Runs before the first reading. */
 void admin_update_prepare(struct admin_task *t, const struct update_kind *kind);
+/* Runs after a lookup that was not ambiguous. If it was for a text such as `--budget name:3`, this
+ * makes the name the request's label and returns true. The request must then be read again. */
+bool admin_update_take_forced_name(struct admin_task *t, const struct update_kind *kind);
 /* Runs after the first reading. The stage `read` makes the second one. */
 void admin_update_begin(struct admin_task *t, const struct update_kind *kind, admin_stage *read);
 /* Adds `existed` and the record's number to the answer, if the request had `update`. */

@@ -84,7 +84,7 @@ static int send_uncounted(struct apply *a, struct org_record *budget, yyjson_mut
     if (rv == CTL_OK)
         apply_warn(a, budget,
                    "%s could not count its window's earlier spend. Upgrade the edge, then run "
-                   "'budget put --budget %u --count-spent'",
+                   "'budget put --budget " ADMIN_NUMBER_WORD " --count-spent'",
                    org_title(a->doc, budget), (unsigned)budget->number);
     return rv;
 }

@@ -22,6 +22,17 @@ static struct org_record **numbered(struct apply *a, enum org_kind kind, uint32_
     return apply_slot(a, "number %s %u", org_sections[kind].name, (unsigned)number);
 }
 
+static const char *with_number(struct apply *a, const char *name, uint32_t number)
+{
+    return tree_print(a->doc, "%s%s#%u", name, name[0] ? " " : "", (unsigned)number);
+}
+
+/* The record, live or absent, that a file may mean by `text` if it reads as "NAME #NUMBER". */
+static struct org_record **by_numbered_name(struct apply *a, enum org_kind kind, const char *text)
+{
+    return apply_slot(a, "numbered name %s %s", org_sections[kind].name, text);
+}
+
 /* The dashboard's page "Try a call" makes a key that lasts an hour. */
 static bool is_trial_key(yyjson_mut_val *row)
 {
@@ -65,8 +76,9 @@ static void load_absent(struct apply *a, enum org_kind kind, yyjson_mut_val *row
     r->number = number_in(row, s->number_field);
     r->absence = absence_of(kind, row);
     *apply_absent(a, kind, name) = r;
-    name = tree_print(a->doc, "%s%s#%u", name, name[0] ? " " : "", (unsigned)r->number);
+    name = with_number(a, name, r->number);
     *apply_absent(a, kind, name) = r;
+    *by_numbered_name(a, kind, name) = r;
 }
 
 /* Removes the mark that an interrupted apply may have left. */
@@ -97,7 +109,9 @@ static void load_values(struct apply *a, struct org_record *r)
             v = yyjson_mut_obj_get(r->row, "selector");
         else if (strcmp(f->name, "team") == 0)
             v = r->team ? yyjson_mut_str(a->doc, r->team->unique_name) : NULL;
-        if (!v || yyjson_mut_is_null(v))
+        if (strcmp(f->name, "whole_request") == 0 && !yyjson_mut_is_str(v))
+            v = yyjson_mut_null(a->doc); /* See places.c. */
+        else if (!v || yyjson_mut_is_null(v))
             v = org_default(a->doc, r, f);
         tree_put(a->doc, r->values, f->name, v);
     }
@@ -131,6 +145,7 @@ static void load_row(struct apply *a, enum org_kind kind, yyjson_mut_val *row)
     if (number_field) {
         r->number = number_in(row, number_field);
         *numbered(a, kind, r->number) = r;
+        *by_numbered_name(a, kind, with_number(a, r->unique_name, r->number)) = r;
     }
     if (kind == ORG_BUDGET) {
         apply_add_sibling(a, r);
@@ -171,7 +186,7 @@ static void add_numbered_name(struct apply *a, struct org_record *r)
     const char *name = r->unique_name;
     const bool lacks_name = !name[0] && r->kind != ORG_BUDGET;
     do
-        name = tree_print(a->doc, "%s%s#%u", name, name[0] ? " " : "", (unsigned)r->number);
+        name = with_number(a, name, r->number);
     while (*apply_named(a, r->kind, name));
     *apply_named(a, r->kind, name) = r;
     if (r->has_twin || lacks_name)
@@ -187,6 +202,8 @@ static void index_names(struct apply *a, enum org_kind kind)
             r->has_twin = (*slot)->has_twin = true;
         else
             *slot = r;
+        if (*by_numbered_name(a, kind, r->unique_name))
+            r->has_twin = true;
     }
     ORG_EACH (r, &a->live, kind)
         if (r->number != 0)

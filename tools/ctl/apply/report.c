@@ -34,7 +34,7 @@ static void note_counter(struct apply *a, const struct apply_change *change, yyj
         tree_add(a->doc, notes,
                  tree_print(a->doc,
                             "A raise adds $%s to its limit until the window ends. 'budget raise "
-                            "--budget %u --by 0' takes it back.",
+                            "--budget " ADMIN_NUMBER_WORD " --by 0' takes it back.",
                             org_text(change->live->row, "raised"), (unsigned)change->live->number));
     if (change->record->needs_count)
         return;

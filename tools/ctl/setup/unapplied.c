@@ -15,7 +15,7 @@ static const struct way {
     const char *what;
 } ways[] = {
     {"org", "org create --name NAME --credit-line unlimited", .what = "to add an organisation"},
-    {"budget", "budget put --budget 1 --limit DOLLARS", .what = "to change it"},
+    {"budget", "budget put --budget \"#1\" --limit DOLLARS", .what = "to change it"},
     {"owner", "member invite --role owner --email ADDRESS", .what = "to add an owner"},
     {"provider", "provider add NAME", .what = "to add a provider"},
     {"key-file", "provider set NAME --key-file FILE", .what = "to change a provider's key"},

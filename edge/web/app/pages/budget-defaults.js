@@ -17,7 +17,7 @@ import { teamChoices } from '../ui/subject.js';
 /** The scopes whose names the caller sends. */
 const NAMED = ['customer', 'user', 'agent', 'env', 'session'];
 /** The admin API's advice, which has the number of the budget to mark. */
-const MAKE_DEFAULT = /'budget put --budget (\d+) --default yes'/g;
+const MAKE_DEFAULT = /'budget put --budget "?#?(\d+)"? --default yes'/g;
 /** Its sentences about a budget that binds beside a narrower one. */
 const LOWER_LIMIT = / still limits each | also binds where /;
 

@@ -2,7 +2,6 @@
 // The next steps of a young organisation. Each is read from its state, and leaves the list when it is done.
 import { asUnknown } from '../activity.js';
 import { NO_ORG, get } from '../api.js';
-import { word } from '../format.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { secretBox } from '../ui/form.js';
@@ -36,7 +35,7 @@ const STEPS = [
         if (byCard) {
             return { title: 'Add money', page: 'billing', about: `${why} An owner can pay by card.` };
         }
-        const command = `holdfastctl deposit --org ${word(org.name, org.org)} --amount 100`;
+        const command = `holdfastctl deposit --org ${org.org} --amount 100`;
         return { title: 'Get money', about: [`${why} The Holdfast operator can add money with this command:`, secretBox(command)] };
     },
     async ({ me }) => Boolean(me.sees_providers) && !hasRealProvider(await get('provider/list', NO_ORG))

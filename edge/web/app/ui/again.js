@@ -51,7 +51,7 @@ function byLink({ email }) {
 
 /** @param {Me} me */
 function byOperator({ member, email, org, org_name }) {
-    const ofOrg = org_name ? ` --org ${word(org_name, org)}` : '';
+    const ofOrg = org_name ? ` --org ${org}` : '';
     const command = member ? `member link${ofOrg} --member ${word(email, member)}` : `web${ofOrg}`;
     return h('div.fields', h('p', 'Ask the Holdfast operator for a new link, and open it in another tab of this browser. This command creates one:'),
         secretBox(`holdfastctl ${command}`));

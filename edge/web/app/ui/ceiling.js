@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The row of the page Settings that names the organisation's ceiling. The ledger lets only the operator change it.
 import { post } from '../api.js';
-import { word } from '../format.js';
 import { ask, secretBox } from './form.js';
 import { banner, button, setting } from './parts.js';
 
@@ -23,7 +22,7 @@ const EXCLUDED = [
 const excludedOf = (org) => EXCLUDED.filter(([field]) => org[field]);
 
 /** @param {Org} org */
-const strictCommand = (org) => [`sudo holdfastctl org set --org ${word(org.name, org.org)} --ceiling strict`,
+const strictCommand = (org) => [`sudo holdfastctl org set --org ${org.org} --ceiling strict`,
     ...excludedOf(org).map(([field]) => `--${field.replaceAll('_', '-')} no`)].join(' ');
 
 /** @param {Org} org */

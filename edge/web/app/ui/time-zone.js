@@ -2,7 +2,7 @@
 // The row of the page Settings that names the organisation's time zone. The zone decides where billed months end.
 // So the ledger lets only the operator change it, and the owners of the operator's own organisation.
 import { ApiError, post } from '../api.js';
-import { word, zone } from '../format.js';
+import { zone } from '../format.js';
 import { ask, secretBox, textField } from './form.js';
 import { datalist } from './names.js';
 import { button, setting } from './parts.js';
@@ -14,7 +14,7 @@ const ABOUT = 'Budgets and reports use this time zone for days and months.';
 const browserZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /** @param {Org} org @param {string} name of the zone */
-const command = (org, name) => `sudo holdfastctl org set --org ${word(org.name, org.org)} --time-zone ${name.replaceAll(' ', '')}`;
+const command = (org, name) => `sudo holdfastctl org set --org ${org.org} --time-zone ${name.replaceAll(' ', '')}`;
 
 /** The ledger refuses an owner below feature level 18, or if no courier has named the operator's organisation. @param {Org} org @param {string} name */
 async function send(org, name) {
