@@ -108,11 +108,13 @@ async function oneMachine(t) {
 
     const first = await start('first');
     const printed = async (pattern) => (await first.container.process.waitLine(pattern))[0];
-    const [base, key] = [await printed(/http:\/\/127\.0\.0\.1:\d+\/v1/), await printed(/sk-hf-[\w-]+/)];
+    const shownBy = async (pattern) => (await first.container.exec((await printed(pattern)).split(' '))).stdout;
+    const base = await printed(/http:\/\/127\.0\.0\.1:\d+\/v1/), key = (await shownBy(/(?<=docker exec holdfast )cat .*/)).trim();
     await call(engine, base, key, ...first.published);
     await upload(engine, base, key, ...first.published);
     assert.match(readFileSync(join(mounts[0][0], 'edge.conf'), 'utf8'), /^spool_dir = data$/m);
-    await signIn(engine, await printed(/http:\S+#\S+/), ...first.published);
+    await signIn(engine, /http:\S+#\S+/.exec(await shownBy(/(?<=docker exec holdfast )holdfastctl web .*/))[0], ...first.published);
+    assert.doesNotMatch(first.container.process.story(Infinity), /-hf-/);
     assert.match(readFileSync(`/proc/${first.container.pid}/status`, 'utf8'), /^Uid:\t7400\t[^]*^NSpid:.*\t1$/m);
     await ctlIn(first.container, 'org', 'set', '--org', 'main', '--time-zone', 'Europe/Amsterdam');
     const once = await spent(first.container);

@@ -134,12 +134,32 @@ test('F67_all_addresses_and_the_default_ports', { skip: notAlone }, async (t) =>
         const { stdout } = await run('unshare', [...ALONE, `${LOOPBACK_UP}
             exec 3< <(holdfast-mock --port 8400) && read -ru 3
             exec 4< <(holdfastctl setup --run --dir here ${flags}) && sed '/runs until/q' <&4 | tee said
-            bash -ec "$(sed -n '/^  curl/,/-d /p' said) -sS"
-            curl -sS --cacert here/certs/web-ca.crt "$(grep -o 'http.*#' said)"
+            sed -n 's/^ *docker exec holdfast //p' said | bash -e | tee shown
+            KEY=$(grep ^sk-hf- shown) bash -ec "$(sed -n '/^  curl/,/-d /p' said) -sS"
+            curl -sS --cacert here/certs/web-ca.crt "$(grep -oh 'http.*#' said shown)"
             holdfastctl setup --dir here ${flags} | grep -c '/#/join/' | sed 's/^/links again: /'
             curl -fsSk '${api}://127.0.0.9:7406/healthz' && curl -fsSk '${web}://127.0.0.9:7480/' >/dev/null`], { cwd: m.home, env: m.env });
         assert.match(stdout, new RegExp(`${api}://127.0.0.1:7406/v1\\n[^]*${web}://127.0.0.1:7480/#[^]*hold fast[^]*<title>Holdfast`));
         assert.match(stdout, flags === '--container' ? /until the container is stopped[^]*links again: 0/ : /Ctrl-C[^]*links again: 1/);
+    }
+});
+
+test('F117 a container prints no key and no link, but the commands that show them', async (t) => {
+    const mock = await startMock(t, '--api-key', PROVIDER_KEY);
+    for (const owner of [[], ['--owner', "o'neil@example.com"]]) {
+        const m = new Machine(t, mock), flags = ['--container', '--listen', '127.0.0.1', ...FREE_PORTS, ...owner];
+        const { stdout, stderr } = await m.trySetup(flags, {}, true);
+        const again = await m.setup(...flags);
+        assert.doesNotMatch(stdout + stderr + JSON.stringify(again), /-hf-/);
+        await m.setup(); // as by `docker exec`
+        await m.run();
+
+        const commands = [...stdout.matchAll(/^ +docker exec holdfast (.*)/gm)].map(([, command]) => command);
+        const [key, link] = await Promise.all(commands.map(async (command) => (await run('sh', ['-c', command], { env: m.env })).stdout));
+        m.key = /^(sk-hf-\S+)\n$/.exec(key)[1];
+        assert.equal((await m.call()).status, 200);
+        assert.match(link, owner.length > 0 ? /\/#\/invite\// : /\/#\/join\//);
+        assert.equal(statSync(again.api_key_file).mode & 0o777, 0o600);
     }
 });
 

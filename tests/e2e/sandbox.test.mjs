@@ -13,13 +13,14 @@ import { until } from './lib/wait.mjs';
 
 const LANDLOCK_VERSION = 'exit(syscall(444, 0, 0, 1) < 1)';
 const skip = spawnSync('perl', ['-e', LANDLOCK_VERSION]).status !== 0 && 'this kernel has no Landlock';
-const OF_OPERATOR = ['certs/peer-ca.key', 'certs/client-ca.key', 'certs/web-ca.key', 'operator.token', 'edit.token', 'openai-reporting.key'];
+const OF_OPERATOR = ['certs/peer-ca.key', 'certs/client-ca.key', 'certs/web-ca.key', 'operator.token', 'edit.token', 'openai-reporting.key', 'setup.key'];
 const OF_EDGE = ['keys/openai', 'providers.key', 'vault.key', 'certs/edge-1.pem'], OF_NODE = ['certs/node-1.pem'];
 
 const mock = await startMock({ after });
 const machine = new Machine({ after }, mock);
 await machine.setup(...FREE_PORTS);
 writeFileSync(machine.file('openai-reporting.key'), '{}\n', { mode: 0o600 });
+writeFileSync(machine.file('setup.key'), 'as a container keeps it\n', { mode: 0o600 });
 const text = (name) => readFileSync(machine.file(name), 'utf8');
 
 /** Runs scripts in the place of both programs, which say what they can open. */

@@ -19,12 +19,12 @@ async function start(words) {
     await until('the health check', () => host.sh('docker inspect -f {{.State.Health.Status}} holdfast | grep -x healthy'), PATIENT);
 }
 const remove = () => host.sh('docker stop holdfast && docker rm holdfast');
-const firstKey = () => until('the key in the log', async () => /sk-hf-[\w-]+/.exec((await host.sh('docker logs holdfast')).stdout)?.[0], PATIENT);
+const keyFrom = (command) => until('a key', async () => /sk-hf-[\w-]+/.exec((await host.sh(command)).stdout)?.[0], PATIENT);
 
 test('docker run serves and updates prices through a proxy, and a backup restores its charges', async () => {
     const words = `-e https_proxy=${OUTSIDE.proxy} -e OPENAI_BASE_URL=${OUTSIDE.provider} -e HOLDFAST_PRICES_URL=${OUTSIDE.prices} ${IMAGE} --price-timer`;
     await start(words);
-    const key = await firstKey();
+    const key = await keyFrom(manual('One machine', /setup\.key/));
     await host.call(ORIGIN, key);
     await host.awaitPriceUpdate();
     await host.assertChargedAsBilled();
@@ -40,7 +40,7 @@ test('docker run serves and updates prices through a proxy, and a backup restore
 
 test('docker run takes over the volume of the last release', async () => {
     await start(`-e OPENAI_BASE_URL=${DIRECT_PROVIDER} ${OLD_IMAGE}`);
-    const key = await firstKey();
+    const key = await keyFrom('docker exec holdfast holdfastctl key create --org main --label test');
     await host.call(ORIGIN, key);
     await remove();
     await start(`-e OPENAI_BASE_URL=${DIRECT_PROVIDER} ${IMAGE}`);

@@ -63,7 +63,8 @@ export class Machine {
     /** What it prints with --json. */
     async setup(...args) {
         this.stands = (await this.trySetup(['--json', ...args], {}, true)).json;
-        this.key = this.stands.api_key ?? this.key;
+        const { api_key: key, api_key_file: file } = this.stands;
+        this.key = file ? readFileSync(file, 'utf8').trim() : key ?? this.key;
         return this.stands;
     }
 

@@ -203,7 +203,7 @@ int setup_make_key(struct setup *s)
     if (rv != CTL_OK)
         return rv;
     (void)snprintf(s->key, sizeof s->key, "%s", setup_text(out, "api_key"));
-    return disk_write(s->c, s->place.dir, SETUP_KEY_FILE, s->key, 0600);
+    return disk_write(s->c, s->place.dir, SETUP_KEY_FILE, disk_format("%s\n", s->key).text, 0600);
 }
 
 /* Each run that is not finished invites again, so the link that it shows works. */
@@ -219,10 +219,10 @@ int setup_invite_owner(struct setup *s)
     const struct disk_path email = disk_format("--email=%s", owner);
     rv = SETUP_CALL(s, &out, "member", "invite", "--org", org, email.text, "--role", "owner",
                     "--mail", "no");
-    if (rv == CTL_OK) {
+    if (rv == CTL_OK)
         out_text(s->c, s->c->out, "owner", owner);
+    if (rv == CTL_OK && !setup_prints_to_log(s))
         out_text(s->c, s->c->out, "owner_link", setup_text(out, "link"));
-    }
     if (rv != CTL_REFUSED || !setup_backup(s))
         return rv;
     /* A rule or quota of the restored organisation must not keep the edge from starting. */

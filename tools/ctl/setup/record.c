@@ -39,10 +39,17 @@ int setup_update_record(struct setup *s)
     return write_record(s->c, s->place.dir, PLACE_DONE, s->record);
 }
 
+bool setup_prints_to_log(const struct setup *s)
+{
+    return args_given(s->a, "container");
+}
+
 int setup_mark_done(struct setup *s)
 {
     const char *dir = s->place.dir;
     const int rv =
         disk_has(dir, PLACE_PENDING) ? disk_rename(s->c, dir, PLACE_PENDING, PLACE_DONE) : CTL_OK;
-    return rv == CTL_OK ? disk_remove(s->c, dir, SETUP_KEY_FILE) : rv;
+    if (rv != CTL_OK || setup_prints_to_log(s) || yyjson_mut_ptr_get(s->record, "/flags/container"))
+        return rv;
+    return disk_remove(s->c, dir, SETUP_KEY_FILE);
 }

@@ -56,9 +56,10 @@ static void ask_ledger(struct setup *s, yyjson_mut_val *notices)
     struct ctl *c = s->c;
     yyjson_mut_val *out, *row;
     const char *org = setup_text(s->record, "org");
+    const bool links = !setup_prints_to_log(s);
     if (s->found == PLACE_INSTALLED && !args_given(s->a, "timeout"))
         c->timeout_ms = ASK_AGAIN_MS;
-    if (!org[0] && setup_backup(s))
+    if (!org[0] && setup_backup(s) && links)
         add_operator_link(s, notices);
     if (!org[0])
         return;
@@ -74,8 +75,6 @@ static void ask_ledger(struct setup *s, yyjson_mut_val *notices)
         if (is_monthly_ceiling(row) && !yyjson_mut_obj_get(c->out, "budget"))
             out_money(c, c->out, "budget",
                       yyjson_mut_get_sint(yyjson_mut_obj_get(row, "limit_nanos")));
-    /* Each start of a container would put an admin's link into its log. */
-    const bool links = !(s->found == PLACE_INSTALLED && args_given(s->a, "container"));
     if (rv == CTL_OK && links)
         rv = SETUP_CALL(s, &out, "web", "--org", org, "--expires", "1h");
     if (rv == CTL_OK && links)
@@ -181,7 +180,9 @@ static void add_agents(struct setup *s, const struct setup_stands *t, const char
 static void add_clients(struct setup *s, const struct setup_stands *t)
 {
     struct ctl *c = s->c;
-    const char *key = s->key[0] ? s->key : "$KEY";
+    const char *key = setup_text(c->out, "api_key");
+    if (!key[0])
+        key = "$KEY";
     const struct disk_path file = disk_path(s->place.dir, "certs/web-ca.crt");
     /* Other users cannot read below /etc/holdfast. */
     const struct disk_path ca =
@@ -517,7 +518,10 @@ int setup_report(struct setup *s)
     yyjson_mut_val *notices = yyjson_mut_arr(c->doc);
     out_text(c, c->out, "dir", s->place.dir);
     out_bool(c, c->out, "existed", s->found == PLACE_INSTALLED);
-    if (s->key[0]) {
+    if (setup_prints_to_log(s) && disk_has(s->place.dir, SETUP_KEY_FILE)) {
+        out_null(c, c->out, "api_key");
+        out_text(c, c->out, "api_key_file", disk_path(s->place.dir, SETUP_KEY_FILE).text);
+    } else if (s->key[0]) {
         out_text(c, c->out, "api_key", s->key);
     } else if (setup_is_edge_only(s)) {
         out_null(c, c->out, "api_key");

@@ -19,7 +19,8 @@
 #include "tools/ctl/setup/keeper.h"
 #include "tools/ctl/setup/providers.h"
 
-/* The setup creates an API key, and keeps it in this file until it has been shown to the user. */
+/* The setup creates an API key, and keeps it in this file until it has been shown to the user.
+ * A container never shows it, because others read its log. There the file stays. */
 #define SETUP_KEY_FILE "setup.key"
 /* The first version of the shared providers waits in this file until the ledger has it. */
 #define SETUP_DOCUMENT_FILE "setup.providers"
@@ -141,6 +142,8 @@ setup_step setup_read_answers;
 setup_step setup_write_files, setup_place_files, setup_make_data;
 
 /* ---- record.c ---- */
+/* Returns whether the output goes to a container's log, which must contain no key and no link. */
+bool setup_prints_to_log(const struct setup *s);
 setup_step setup_mark_done;
 /* Reads the setup's record from `dir` into c->doc. A missing file gives an empty object. */
 int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record);

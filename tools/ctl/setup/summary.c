@@ -9,6 +9,8 @@
 #define say(...) ((void)printf(__VA_ARGS__))
 #define say_wrapped(s, ...) prose_print((s)->c, stdout, __VA_ARGS__)
 #define NO_LABEL "                "
+/* The manual gives the container this name. */
+#define IN_CONTAINER "docker exec holdfast "
 
 static void say_block(const struct setup *s, const char *title, yyjson_mut_val *lines,
                       const char *otherwise)
@@ -51,6 +53,10 @@ static void say_facts(const struct setup *s, yyjson_mut_val *out)
     if (setup_is_edge_only(s))
         say("  Edge          %s has joined the cluster, and accepts all its keys\n",
             setup_text(out, "edge"));
+    else if (setup_text(out, "api_key_file")[0])
+        say("  Key           The first key is in a file. The examples call it $KEY. To show "
+            "it:\n" NO_LABEL IN_CONTAINER "cat %s\n",
+            place_quoted(setup_text(out, "api_key_file")).text);
     else if (s->key[0])
         say(PROSE(s->c,
                   "  Key           %s\n                Save this key now. It will not be shown "
@@ -98,8 +104,26 @@ static void say_clients(const struct setup *s, yyjson_mut_val *out)
                   recommended, "");
 }
 
+/* A link signs in whoever reads it, so a container's log has only the command that prints one. */
+static void say_link_command(const struct setup *s, yyjson_mut_val *out)
+{
+    const char *org = setup_text(s->record, "org"), *owner = setup_text(out, "owner");
+    struct disk_path words = {"web"};
+    if (owner[0])
+        words = disk_format("member invite --org %s --role owner --mail no --email=%s", org,
+                            place_quoted(owner).text);
+    else if (org[0])
+        words = disk_format("web --org %s", org);
+    say("\nFor a link to the dashboard:\n  " IN_CONTAINER "%s\n",
+        place_command(&s->place, words.text).text);
+}
+
 static void say_dashboard(const struct setup *s, yyjson_mut_val *out)
 {
+    if (setup_prints_to_log(s)) {
+        say_link_command(s, out);
+        return;
+    }
     if (setup_text(out, "owner_link")[0]) {
         say_wrapped(
             s, "",
