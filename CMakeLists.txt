@@ -2,7 +2,7 @@
 # Holdfast: a hard ceiling on LLM spend. One folder, one CMakeLists.txt; dependencies run one way:
 # proto <- ledger; proto <- edge; tools -> proto (and replay -> ledger/copy, core, store).
 cmake_minimum_required(VERSION 3.25)
-project(holdfast VERSION 0.24.0 LANGUAGES C)
+project(holdfast VERSION 0.25.0 LANGUAGES C)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_STANDARD_REQUIRED ON)

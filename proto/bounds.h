@@ -74,11 +74,11 @@ enum {
     CORE_CHANNELS_MAX = 20, /* An org may have this many alert channels. */
     /* The mail about a payment goes to at most this many of the org's owners. */
     CORE_OWNERS_TOLD = 16,
-    /* An org gets at most this many alerts a day (UTC). Further ones are dropped. */
+    /* Each share of an org (alert_share.h) gets this many alerts a day. Further ones are dropped. */
     CORE_ALERTS_MAX = 1000,
     /* An org's outbox (its queue of outgoing messages) holds this many waiting or undeliverable
-     * messages. While the outbox is full, new alerts appear in the list of alerts, but are not
-     * sent. */
+     * messages. Beyond that, each share has a reserve (ledger/core/alert_share.h). If that is
+     * full too, new alerts appear in the list of alerts, but are not sent. */
     CORE_ITEMS_MAX = 20000,
     CORE_USERS_MAX = 100000, /* An org may have this many users, not counting removed ones. */
     /* A user may have this many personal API keys, not counting revoked ones. */

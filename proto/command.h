@@ -453,6 +453,7 @@ PROTO_DECLARE(limit_delete)
  * always: the guardrail of a team or key does not replace this one.
  * spare_examples: loopback, private and documentation addresses and example domains are no findings.
  * moderate_answers: the moderator checks answers, too. `moderation` can be redact from that level on.
+ * whole_request: enum proto_whole_request. In a row, 0 stands for proto_whole_request_implied.
  * guardrail_put makes the guardrail of that name, or changes the fields that are `given`. */
 #define PROTO_GUARDRAIL_FIELDS(F)                                                                  \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
@@ -473,7 +474,9 @@ PROTO_DECLARE(limit_delete)
 #define PROTO_GUARDRAIL_LATER_FIELDS(F)                                                            \
     F(LEVEL, guards, PROTO_LEVEL_GUARDS)                                                           \
     F(BOOL, spare_examples, 0)                                                                     \
-    F(BOOL, moderate_answers, 0)
+    F(BOOL, moderate_answers, 0)                                                                   \
+    F(LEVEL, places, PROTO_LEVEL_GUARD_PLACES)                                                     \
+    F(U8, whole_request, 0)
 #define PROTO_FIELDS_guardrail_put(F)                                                              \
     PROTO_GUARDRAIL_FIELDS(F) F(U32, given, 0) PROTO_GUARDRAIL_LATER_FIELDS(F)
 PROTO_DECLARE(guardrail_put)

@@ -16,6 +16,16 @@ PROTO_DEFINE_NAME(proto_action_name, PROTO_ACTIONS)
 PROTO_DEFINE_NAME(proto_restore_name, PROTO_RESTORES)
 PROTO_DEFINE_NAME(proto_place_name, PROTO_PLACES)
 PROTO_DEFINE_NAME(proto_pii_name, PROTO_PIIS)
+PROTO_DEFINE_NAME(proto_whole_request_name, PROTO_WHOLE_REQUESTS)
+
+enum proto_whole_request proto_whole_request_implied(uint32_t where, unsigned pii_action)
+{
+    if (where != PROTO_USUAL_PLACES)
+        return PROTO_WHOLE_none;
+    if (pii_action == PROTO_ACTION_flag || pii_action == PROTO_ACTION_block)
+        return PROTO_WHOLE_secrets;
+    return PROTO_WHOLE_secrets_and_pii;
+}
 
 static bool is_blank(char c)
 {

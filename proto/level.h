@@ -91,7 +91,11 @@ enum {
     PROTO_LEVEL_ALL_WANTED = 20,    /* money is ample only if all open holds together are small */
     PROTO_LEVEL_REPLACEABLE = 20,   /* a team's default or a name's own budget replaces a default */
     PROTO_LEVEL_SCOPE_ROUTING = 20, /* a model's scope matches routing suffixes as `models` does */
-    PROTO_LEVEL_LATEST = 20,
+    PROTO_LEVEL_RATE_PLACES = 21,   /* a call that is refused for money takes no place in a limit */
+    PROTO_LEVEL_GUARD_PLACES = 21,  /* `block` and `flag` check the places that `redact` checks */
+    PROTO_LEVEL_ALERT_SHARES = 21,  /* alerts about customers leave room for all other alerts */
+    PROTO_LEVEL_AHEAD_FILL = 21,    /* zeros in the write-ahead file are damage, not its end */
+    PROTO_LEVEL_LATEST = 21,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 

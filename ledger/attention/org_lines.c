@@ -5,9 +5,12 @@
 #include "ledger/core/billing/billing.h"
 #include "ledger/core/child/aside.h"
 #include "ledger/core/credit.h"
+#include "ledger/core/guardrail.h"
 #include "ledger/core/refusing.h"
+#include "ledger/core/rules.h"
 #include "ledger/core/write_off.h"
 #include "proto/base/format.h"
+#include "proto/base/shell.h"
 #include "proto/sign_in_key.h"
 #include "proto/text/printed.h"
 #include "proto/text/str.h"
@@ -16,11 +19,22 @@
 
 #define DAY_US INT64_C(86400000000)
 
+#define PLACES_ADVICE(name)                                                                        \
+    "To check them, run 'holdfastctl guardrail put --name " name                                   \
+    " --whole-request secrets_and_pii'. To keep skipping them and end this notice, run "           \
+    "'holdfastctl guardrail put --name " name " --whole-request secrets'."
+
 static const struct {
     const char *redacted, *advice;
 } texts[ATTENTION_KIND_END] = {
     [ATTENTION_channel] = {"Alerts do not reach a channel of an organisation.",
                            "Fix the receiver or the channel's address, and test the channel."},
+    [ATTENTION_dropped_alerts] =
+        {"Alerts of an organisation were dropped.",
+         "To get fewer alerts, give these budgets fewer thresholds with 'holdfastctl budget put "
+         "--alert-at'. If the outbox is full, fix or delete the channels that 'holdfastctl outbox "
+         "list' shows, and run 'holdfastctl outbox retry'. This warning ends a day after the last "
+         "drop."},
     [ATTENTION_topup] = {"An automatic top-up of an organisation is stuck.",
                          "Top up manually. The operator can find the cause in the log of the "
                          "edge that takes payments."},
@@ -38,6 +52,10 @@ static const struct {
     [ATTENTION_set_aside] = {"Money that is set aside blocks an organisation's other calls.",
                              "Find the child keys with 'holdfastctl child list --active'. "
                              "'holdfastctl child revoke' ends one, and returns its money."},
+    [ATTENTION_narrow_guardrail] =
+        {"A guardrail of an organisation does not check system prompts and tool definitions for "
+         "personal data.",
+         PLACES_ADVICE("NAME")},
 };
 
 struct scan {
@@ -56,20 +74,28 @@ static const void *read_record(struct scan *s, enum core_table table, uint32_t n
 }
 
 /* The subject is the record's number, because labels can repeat. */
-__attribute__((format(printf, 5, 6))) static void say(struct scan *s, enum attention_kind kind,
-                                                      uint32_t number, int64_t since_us,
-                                                      const char *format, ...)
+static void add_line(struct scan *s, enum attention_kind kind, uint32_t number, int64_t since_us,
+                     const char *text, const char *advice)
 {
-    char subject[16], text[PROTO_ATTENTION_TEXT_MAX + 1];
+    char subject[16];
     (void)snprintf(subject, sizeof subject, "%u", (unsigned)number);
-    BASE_FORMAT(text, sizeof text, format);
     const struct proto_attention_row row = {.kind = (uint8_t)kind,
                                             .subject = proto_str_of(subject),
                                             .org = core_str(s->org->name, s->org->name_n),
                                             .since_us = since_us,
                                             .text = proto_str_of(text),
-                                            .advice = proto_str_of(texts[kind].advice)};
+                                            .advice = proto_str_of(advice)};
     attention_add(s->list, &row);
+}
+
+/* Adds a line with the usual advice of its kind. */
+__attribute__((format(printf, 5, 6))) static void say(struct scan *s, enum attention_kind kind,
+                                                      uint32_t number, int64_t since_us,
+                                                      const char *format, ...)
+{
+    char text[PROTO_ATTENTION_TEXT_MAX + 1];
+    BASE_FORMAT(text, sizeof text, format);
+    add_line(s, kind, number, since_us, text, texts[kind].advice);
 }
 
 static void add_channel(struct scan *s, uint32_t number, const struct core_channel *c)
@@ -95,6 +121,43 @@ static void add_channels(struct scan *s)
             add_channel(s, number, c);
         number = c->next;
     }
+}
+
+static void put_share(struct proto_text *t, unsigned share)
+{
+    static const char *const names[PROTO_SHARE_SCOPES + 1] = {
+        [PROTO_SHARE_GENERAL] = "payments, providers or certificates",
+        [PROTO_SHARE_CLUSTER] = "the cluster",
+        [PROTO_SHARE_LEAVERS] = "members who left",
+        [PROTO_SHARE_LETTERS] = "invitations"};
+    if (share <= PROTO_SHARE_SCOPES) {
+        proto_text_put(t, names[share]);
+        return;
+    }
+    proto_text_put(t, proto_scope_name(share - PROTO_SHARE_SCOPES));
+    proto_text_put(t, " budgets");
+}
+
+static void add_drops(struct scan *s, enum core_drop_cause cause)
+{
+    const struct core_drops *drops = &core_shares_get(s->m, s->id)->drops[cause];
+    if (drops->n == 0 || s->now_us >= drops->last_us + CORE_DROPS_SHOWN_US)
+        return;
+    char subjects[PROTO_ATTENTION_TEXT_MAX];
+    struct proto_text t = proto_text_over(subjects, sizeof subjects);
+    for (unsigned share = PROTO_SHARE_GENERAL; share <= PROTO_SHARE_LAST; share++) {
+        if ((drops->shares >> share & 1) == 0)
+            continue;
+        if (t.n > 0)
+            proto_text_put(&t, ", ");
+        put_share(&t, share);
+    }
+    const char *why = "the daily limit was reached";
+    if (cause == CORE_DROP_FULL_OUTBOX)
+        why = "the outbox was full";
+    say(s, ATTENTION_dropped_alerts, cause + 1, drops->since_us,
+        "Alerts were dropped because %s: %u about %.*s.", why, (unsigned)drops->n, (int)t.n,
+        subjects);
 }
 
 static void add_topup(struct scan *s)
@@ -177,6 +240,40 @@ static void add_set_aside(struct scan *s)
             key->label_n, key->label, (unsigned)root, proto_dollars(most).text);
 }
 
+static bool awaits_choice(const struct core_guardrail *g)
+{
+    const unsigned pii = g->action[PROTO_DETECTOR_pii];
+    return (pii == PROTO_ACTION_flag || pii == PROTO_ACTION_block) &&
+           core_guardrail_completed(g).is_undecided;
+}
+
+/* The commands stand in quotes, so they show the name only if it needs no quotes itself. */
+static void add_guardrail(struct scan *s, uint32_t number, const struct core_guardrail *g)
+{
+    char name[PROTO_NAME_MAX + 1], text[PROTO_ATTENTION_TEXT_MAX + 1], advice[sizeof text];
+    (void)snprintf(name, sizeof name, "%.*s", g->name_n, g->name);
+    (void)snprintf(text, sizeof text,
+                   "The guardrail '%s' does not check system prompts and tool definitions for "
+                   "personal data.",
+                   name);
+    const int n = snprintf(advice, sizeof advice, PLACES_ADVICE("%s"), name, name);
+    const bool fits = (size_t)n < sizeof advice && strcmp(base_shell_word(name).text, name) == 0;
+    add_line(s, ATTENTION_narrow_guardrail, number, 0, text, fits ? advice : PLACES_ADVICE("NAME"));
+}
+
+/* Most orgs have never bound a guardrail. For those, the search ends at the first free number. */
+static void add_guardrails(struct scan *s)
+{
+    const bool has_rules = core_rules_get(s->m, s->id) != NULL;
+    for (uint32_t number = 1; number <= CORE_GUARDRAILS_MAX; number++) {
+        const struct core_guardrail *g = read_record(s, CORE_TABLE_guardrail, number);
+        if (g == NULL && !has_rules)
+            return;
+        if (g != NULL && awaits_choice(g))
+            add_guardrail(s, number, g);
+    }
+}
+
 /* A secret that was made for a day or less is meant to end. */
 static void add_ending(struct scan *s, enum attention_kind kind, uint32_t number,
                        struct proto_str label, struct proto_span life)
@@ -232,9 +329,12 @@ unsigned org_lines_add(struct attention_list *list, struct core_machine *m,
         return s.records;
     if (viewer.rights & PROTO_RIGHT_audit) {
         add_channels(&s);
+        add_drops(&s, CORE_DROP_DAILY_LIMIT);
+        add_drops(&s, CORE_DROP_FULL_OUTBOX);
         add_topup(&s);
         add_write_offs(&s);
         add_set_aside(&s);
+        add_guardrails(&s);
         add_newest(&s, s.org->keys, add_key);
     } else if (viewer.user != 0) {
         add_personal_keys(&s, viewer.user);
@@ -250,4 +350,5 @@ void org_lines_redact(struct proto_attention_row *row)
         return;
     row->org = row->subject = proto_str_of("");
     row->text = proto_str_of(texts[row->kind].redacted);
+    row->advice = proto_str_of(texts[row->kind].advice);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The lines about one org: failing channels, a stuck top-up, keys and admin tokens that end soon,
- * write-offs, and money set aside that leaves no room for other calls.
+ * The lines about one org: failing channels, dropped alerts, a stuck top-up, keys and admin tokens
+ * that end soon, write-offs, money set aside that leaves no room for other calls, and guardrails that
+ * skip personal data in system prompts.
  */
 #ifndef HOLDFAST_LEDGER_ATTENTION_ORG_LINES_H
 #define HOLDFAST_LEDGER_ATTENTION_ORG_LINES_H

@@ -32,6 +32,9 @@ static bool count(struct core_machine *m, struct core_org *org)
 bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_uuid *org_id,
                                      const struct core_org *org, int64_t now_us)
 {
+    if (core_has_shares(m))
+        return org->alerts < UINT32_MAX &&
+               core_share_alerts(m, org_id, PROTO_SHARE_CLUSTER, now_us) < CORE_ALERTS_MAX;
     if (counts_troubles(m))
         return org->alerts_today < CORE_ALERTS_MAX || org->alerts_day < now_us / DAY_US;
     if (org->alerts < CORE_ALERTS_WITH_TROUBLES_MAX)
@@ -39,6 +42,48 @@ bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_
     const struct core_alert *earlier =
         core_alert_get(m, org_id, org->alerts - CORE_ALERTS_WITH_TROUBLES_MAX + 1);
     return org->alerts < UINT32_MAX && (!earlier || earlier->time_us / DAY_US != now_us / DAY_US);
+}
+
+bool core_alert_has_room_for_mail(struct core_machine *m, const struct proto_uuid *org_id,
+                                  const struct core_org *org, unsigned scope)
+{
+    const int64_t now_us = core_now_us(m);
+    if (core_has_shares(m))
+        return core_share_alerts(m, org_id, PROTO_SHARE_SCOPES + scope, now_us) <
+               CORE_MAIL_ALERTS_MAX;
+    return org->alerts_day != (uint32_t)(now_us / DAY_US) ||
+           org->alerts_today < CORE_MAIL_ALERTS_MAX;
+}
+
+enum room { NO_ROOM, ROOM, LAST_ROOM };
+
+/* Counts the alert in the one limit that an org has below PROTO_LEVEL_ALERT_SHARES. */
+static enum room count_in_org(struct core_machine *m, const struct proto_uuid *org_id,
+                              struct core_org *org, const struct core_alert *a)
+{
+    const bool is_trouble = a->kind == PROTO_ALERT_trouble || a->kind == PROTO_ALERT_trouble_ended;
+    if (is_trouble && !counts_troubles(m))
+        return core_alert_has_room_for_trouble(m, org_id, org, core_now_us(m)) ? ROOM : NO_ROOM;
+    if (!count(m, org))
+        return NO_ROOM;
+    return org->alerts_today == CORE_ALERTS_MAX ? LAST_ROOM : ROOM;
+}
+
+static enum room count_in_share(struct core_machine *m, const struct proto_uuid *org_id,
+                                const struct core_org *org, const struct core_alert *a)
+{
+    const unsigned share = proto_share_of(a->kind, a->scope);
+    const bool is_only_mailed = a->kind == PROTO_ALERT_own_budget ||
+                                a->kind == PROTO_ALERT_refusal || a->kind == PROTO_ALERT_raised;
+    const uint32_t most = is_only_mailed ? CORE_MAIL_ALERTS_MAX : CORE_ALERTS_MAX;
+    if (core_share_alerts(m, org_id, share, core_now_us(m)) >= most || org->alerts == UINT32_MAX) {
+        if (a->kind != PROTO_ALERT_test) /* The command that asks for a test is refused. */
+            core_share_note_drop(m, org_id, share, CORE_DROP_DAILY_LIMIT);
+        return NO_ROOM;
+    }
+    const uint32_t today = core_share_count_alert(m, org_id, share);
+    /* Troubles are not dropped: they wait for the next day. */
+    return today == CORE_ALERTS_MAX && share != PROTO_SHARE_CLUSTER ? LAST_ROOM : ROOM;
 }
 
 static void send(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
@@ -57,11 +102,9 @@ static void send(struct core_machine *m, const struct proto_uuid *org_id, struct
 static bool store(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                   const struct core_alert *a)
 {
-    const bool is_trouble = a->kind == PROTO_ALERT_trouble || a->kind == PROTO_ALERT_trouble_ended;
-    const bool is_counted = !is_trouble || counts_troubles(m);
-    if (is_counted && !count(m, org))
-        return false;
-    if (!is_counted && !core_alert_has_room_for_trouble(m, org_id, org, core_now_us(m)))
+    const enum room room =
+        core_has_shares(m) ? count_in_share(m, org_id, org, a) : count_in_org(m, org_id, org, a);
+    if (room == NO_ROOM)
         return false;
     org->alerts++;
     m->group.alerts++;
@@ -72,7 +115,7 @@ static bool store(struct core_machine *m, const struct proto_uuid *org_id, struc
     *stored = *a;
     stored->time_us = core_now_us(m);
     stored->keep_until_us = m->at.clock_us + CORE_ALERT_KEEP_US;
-    if (is_counted && org->alerts_today == CORE_ALERTS_MAX)
+    if (room == LAST_ROOM)
         stored->last = true;
     return true;
 }
@@ -147,11 +190,6 @@ void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
     mail_member_and_leads(m, org_id, org, a);
     for (uint32_t i = 0; i < n; i++)
         core_outbox_add_for_owner(m, org_id, org, org->alerts, admins[i]);
-}
-
-uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org)
-{
-    return org->alerts_day == (uint32_t)(core_now_us(m) / DAY_US) ? org->alerts_today : 0;
 }
 
 void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,

@@ -5,11 +5,14 @@
 #ifndef HOLDFAST_LEDGER_CORE_ALERT_H
 #define HOLDFAST_LEDGER_CORE_ALERT_H
 
-#include "ledger/core/state.h"
+#include "ledger/core/alert_share.h"
+#include "proto/bounds.h"
 
-/* The cluster's troubles do not count towards CORE_ALERTS_MAX. So that a faulty courier cannot fill
- * the state, they wait once the org has had this many alerts of all kinds in a day. */
+/* Below PROTO_LEVEL_ALERT_SHARES, the cluster's troubles do not count towards CORE_ALERTS_MAX. So that
+ * a faulty courier cannot fill the state, they wait after this many alerts of all kinds in a day. */
 enum { CORE_ALERTS_WITH_TROUBLES_MAX = 2000 };
+/* Alerts that are only mailed stop after so many alerts in a day. The rest is kept for the channels. */
+enum { CORE_MAIL_ALERTS_MAX = CORE_ALERTS_MAX / 2 };
 /* An alert is mailed to at most this many leads: those who joined first. */
 enum { CORE_LEADS_TOLD = 16 };
 
@@ -22,7 +25,7 @@ static inline const struct core_alert *core_alert_get(struct core_machine *m,
 }
 /* Writes the alert. a: from reset_us on, but without `last`. channel: the only one that it goes to;
  * 0: all that are confirmed. An alert about a team's budget is also mailed to its leads.
- * False: the org has had all its alerts of this day. */
+ * False: the alert's share has had all its alerts of this day. */
 bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       const struct core_alert *a, uint32_t channel);
 /* Writes an alert about a member, which no channel gets. It is mailed to the leads of the member's
@@ -33,7 +36,9 @@ void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
  * CORE_OWNERS_TOLD owners and admins who joined first. Without any reader, nothing is written. */
 void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
-uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org);
+/* Returns whether today has room for an alert that is only mailed, about a budget of this scope. */
+bool core_alert_has_room_for_mail(struct core_machine *m, const struct proto_uuid *org_id,
+                                  const struct core_org *org, unsigned scope);
 /* Returns whether an alert on a trouble, or on its end, could be written at this time. */
 bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_uuid *org_id,
                                      const struct core_org *org, int64_t now_us);

@@ -16,7 +16,11 @@ bool core_budget_mail_is_due(struct core_machine *m, const struct proto_uuid *or
                              const struct core_org *org, const struct core_counter *c,
                              const struct core_alert *a)
 {
-    if (core_mail_step(a) <= c->mailed || core_alerts_today(m, org) >= CORE_MAIL_ALERTS_MAX)
+    if (core_mail_step(a) <= c->mailed)
+        return false;
+    /* A refusal without room waits for a later refusal. A warning is dropped, and counted as such. */
+    const bool may_wait = a->refused || !core_has_shares(m);
+    if (may_wait && !core_alert_has_room_for_mail(m, org_id, org, a->scope))
         return false;
     return core_people_get(m, org_id)->budget_mails || core_alert_led_team(m, org_id, a) != 0;
 }

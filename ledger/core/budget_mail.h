@@ -12,13 +12,10 @@
 #define HOLDFAST_LEDGER_CORE_BUDGET_MAIL_H
 
 #include "ledger/core/state.h"
-#include "proto/bounds.h"
 
 enum {
     CORE_MAIL_PERCENT = 80,
     CORE_MAIL_REARM_PERCENT = 75,
-    /* After so many alerts in a day, the org's remaining ones are kept for its channels. */
-    CORE_MAIL_ALERTS_MAX = CORE_ALERTS_MAX / 2,
 };
 
 enum core_mailed {

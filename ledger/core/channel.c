@@ -49,7 +49,8 @@ static bool send_to(struct core_machine *m, struct core_command *x, uint32_t num
                     const struct core_channel *c)
 {
     const struct core_alert a = {.kind = c->confirmed ? PROTO_ALERT_test : PROTO_ALERT_confirm};
-    return x->org->items < CORE_ITEMS_MAX && core_alert_write(m, &x->org_id, x->org, &a, number);
+    return core_outbox_has_room(m, &x->org_id, x->org, PROTO_SHARE_GENERAL) &&
+           core_alert_write(m, &x->org_id, x->org, &a, number);
 }
 
 /* ---- put ---- */

@@ -12,7 +12,7 @@ enum { ALL_PLACES = 0 PROTO_PLACES(X), ALL_PII = 0 PROTO_PIIS(X) };
 static const struct core_guardrail preset = {
     .action = {PROTO_DETECTORS(X)},
     .pii_kinds = ALL_PII & ~(1u << PROTO_PII_url),
-    .where = 1u << PROTO_PLACE_user | 1u << PROTO_PLACE_tool_result | 1u << PROTO_PLACE_output,
+    .where = PROTO_USUAL_PLACES,
     .restore = PROTO_RESTORE_all};
 #undef X
 
@@ -25,6 +25,17 @@ uint32_t core_guardrail_find(struct core_machine *m, const struct proto_uuid *or
             return i;
     }
     return 0;
+}
+
+struct core_guardrail core_guardrail_completed(const struct core_guardrail *g)
+{
+    struct core_guardrail completed = *g;
+    if (g->whole_request == 0) {
+        completed.whole_request =
+            (uint8_t)proto_whole_request_implied(g->where, g->action[PROTO_DETECTOR_pii]);
+        completed.is_undecided = completed.whole_request == PROTO_WHOLE_secrets;
+    }
+    return completed;
 }
 
 static void print_set(struct proto_text *t, const char *before, uint32_t set,
@@ -55,6 +66,9 @@ static void print(struct proto_text *t, const struct core_guardrail *g)
     }
     if (g->where != preset.where)
         print_set(t, " where=", g->where, proto_place_name);
+    if (g->whole_request != 0 &&
+        g->whole_request != proto_whole_request_implied(g->where, PROTO_ACTION_off))
+        print_set(t, " whole_request=", 1u << g->whole_request, proto_whole_request_name);
     if (g->pii_kinds != preset.pii_kinds)
         print_set(t, " pii_kinds=", g->pii_kinds, proto_pii_name);
     if (g->restore != preset.restore)
@@ -75,6 +89,8 @@ static void put_words(struct core_machine *m, struct core_command *x, uint32_t n
 
 /* ---- put ---- */
 PROTO_DEFINE_MERGE(guardrail_put)
+
+#define NTH(field) offsetof(struct proto_guardrail_put_nth, field)
 
 static struct core_guardrail merged(const struct core_guardrail *g,
                                     const struct proto_guardrail_put *v)
@@ -100,6 +116,30 @@ static struct core_guardrail merged(const struct core_guardrail *g,
     return next;
 }
 
+/* A client that writes back every setting, as `apply` does, has not chosen the usual places. */
+static bool chooses_places(const struct proto_guardrail_put *v)
+{
+    const uint32_t all = (1u << NTH(given)) - 1;
+    const bool gives_all = v->given == 0 || (v->given & all) == all;
+    return proto_is_given(v->given, NTH(where)) && !(gives_all && v->where == preset.where);
+}
+
+/* `g` has the other settings of the command already. `old` is completed. */
+static void put_whole_request(struct core_guardrail *g, const struct core_guardrail *old,
+                              const struct proto_guardrail_put *v)
+{
+    if ((v->given >> NTH(whole_request) & 1) != 0 && v->whole_request != 0) {
+        g->whole_request = v->whole_request;
+    } else if (chooses_places(v)) {
+        g->whole_request = PROTO_WHOLE_none;
+    } else if (g->where != old->where) {
+        g->whole_request = PROTO_WHOLE_secrets_and_pii; /* It is back at the usual places. */
+    } else {
+        g->whole_request = old->whole_request;
+        g->is_undecided = old->is_undecided;
+    }
+}
+
 static bool words_are_valid(struct proto_str list)
 {
     bool valid = proto_lines_clean(list);
@@ -122,6 +162,8 @@ static enum proto_code put_check(const struct proto_command *c)
             return PROTO_MALFORMED;
     if (v->injection == PROTO_ACTION_redact || v->attachments == PROTO_ACTION_redact)
         return PROTO_MALFORMED; /* they find no bytes that could be replaced */
+    if (v->whole_request > PROTO_WHOLE_secrets_and_pii)
+        return PROTO_MALFORMED;
     return core_valid_if(v->name.n > 0 && words_are_valid(v->word_list) &&
                          is_subset(g.where, ALL_PLACES) && is_subset(g.pii_kinds, ALL_PII) &&
                          g.restore >= PROTO_RESTORE_all && g.restore <= PROTO_RESTORE_none);
@@ -137,11 +179,16 @@ static void put_run(struct core_machine *m, struct core_command *x)
     }
     struct core_key k;
     core_key_org_number(&k, CORE_TABLE_guardrail, &x->org_id, number);
-    const struct core_guardrail *old = core_get(m, &k);
-    struct core_guardrail g = merged(old ? old : &preset, v);
-    if (old)
-        print(&x->before, old);
-    if (proto_is_given(v->given, offsetof(struct proto_guardrail_put_nth, word_list)))
+    const struct core_guardrail *stored = core_get(m, &k);
+    struct core_guardrail old = stored ? *stored : preset;
+    struct core_guardrail g = merged(&old, v);
+    if (core_machine_level(m) >= PROTO_LEVEL_GUARD_PLACES) {
+        old = core_guardrail_completed(&old);
+        put_whole_request(&g, &old, v);
+    }
+    if (stored)
+        print(&x->before, &old);
+    if (proto_is_given(v->given, NTH(word_list)))
         put_words(m, x, number, &g, v->word_list);
     memcpy(core_put(m, &k, sizeof g), &g, sizeof g);
     if (g.bound > 0)

@@ -12,6 +12,10 @@
 uint32_t core_guardrail_find(struct core_machine *m, const struct proto_uuid *org,
                              struct proto_str name);
 
+/* Returns the record with a `whole_request`, which it lacks if it was last written before
+ * PROTO_LEVEL_GUARD_PLACES. */
+struct core_guardrail core_guardrail_completed(const struct core_guardrail *g);
+
 /* Initializes a message with PROTO_GUARDRAIL_FIELDS from the record `g`, but for its word list. */
 #define CORE_ACTION_FIELD(name) .name = g->action[PROTO_DETECTOR_##name],
 #define CORE_GUARDRAIL_FIELDS                                                                      \

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/outbox.h"
 
+#include "ledger/core/alert.h"
 #include "ledger/core/handler.h"
 #include "ledger/core/job.h"
 #include "ledger/core/people/notice.h"
@@ -23,6 +24,11 @@ static uint32_t channel_of(const struct core_open_hold *o)
     return (uint32_t)base_get_be(o->id.b, 4);
 }
 
+static uint32_t share_of(const struct core_open_hold *o)
+{
+    return o->id.b[4];
+}
+
 /* ---- items ---- */
 /* Then its `channel` is a user's number. */
 static bool is_for_user(const struct core_outbox_item *item)
@@ -35,14 +41,36 @@ static struct core_open_hold entry(const struct proto_uuid *org, uint32_t number
 {
     struct core_open_hold o = {.deadline_us = item->due_us, .index = number, .org = *org};
     base_put_be(o.id.b, is_for_user(item) ? ~item->channel : item->channel, 4);
+    o.id.b[4] = item->share;
     return o;
+}
+
+bool core_outbox_has_room(struct core_machine *m, const struct proto_uuid *org_id,
+                          const struct core_org *org, unsigned share)
+{
+    return org->items < CORE_ITEMS_MAX || core_share_has_reserve(m, org_id, share);
+}
+
+static uint8_t share_for(struct core_machine *m, const struct proto_uuid *org_id,
+                         const struct core_outbox_item *job)
+{
+    if (!core_has_shares(m))
+        return PROTO_SHARE_NONE;
+    if (job->kind == CORE_ITEM_INVITE || job->kind == CORE_ITEM_NOTICE)
+        return PROTO_SHARE_LETTERS;
+    const struct core_alert *a = core_alert_get(m, org_id, job->alert);
+    return (uint8_t)(a ? proto_share_of(a->kind, a->scope) : PROTO_SHARE_GENERAL);
 }
 
 static uint32_t add(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                     struct core_outbox_item job)
 {
-    if (org->items >= CORE_ITEMS_MAX || m->group.items == UINT32_MAX)
+    job.share = share_for(m, org_id, &job);
+    if (!core_outbox_has_room(m, org_id, org, job.share) || m->group.items == UINT32_MAX) {
+        if (job.share != PROTO_SHARE_LETTERS) /* An invitation shows that it was not mailed. */
+            core_share_note_drop(m, org_id, job.share, CORE_DROP_FULL_OUTBOX);
         return 0;
+    }
     if (core_expiry_queue_grow(&m->outbox)) {
         core_fail(m, -ENOMEM, "no memory for the outbox");
         return 0;
@@ -55,6 +83,7 @@ static uint32_t add(struct core_machine *m, const struct proto_uuid *org_id, str
     struct core_open_hold o = entry(org_id, m->group.items, item);
     core_expiry_queue_add(&m->outbox, &o);
     m->outbox_others += item->kind != CORE_ITEM_ALERT;
+    core_share_count_item(m, org_id, item->share, 1);
     org->items++;
     core_touch(m, org);
     return m->group.items;
@@ -133,9 +162,10 @@ static void set_dead(struct core_machine *m, struct core_outbox_item *item, bool
     item->dead = dead;
 }
 
-static void drop(struct core_machine *m, struct core_org *org, uint32_t number,
-                 struct core_outbox_item *item)
+static void drop(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                 uint32_t number, struct core_outbox_item *item)
 {
+    core_share_count_item(m, org_id, item->share, -1);
     set_dead(m, item, false);
     core_expiry_queue_remove(&m->outbox, number, 0);
     m->outbox_others -= item->kind != CORE_ITEM_ALERT;
@@ -149,17 +179,17 @@ void core_outbox_cancel(struct core_machine *m, const struct proto_uuid *org_id,
 {
     struct core_outbox_item *item = item_get(m, org_id, number);
     if (item)
-        drop(m, org, number, item);
+        drop(m, org_id, org, number, item);
 }
 
 /* ---- lists ---- */
-/* A hash (FNV-1a), never 0. Two channels may have the same place; then they share its items. */
+/* A hash (FNV-1a), never 0. Two queues may have the same place; then they count as one. */
 static uint32_t place_of(const struct core_open_hold *o)
 {
     uint32_t hash = 2166136261U;
     for (size_t i = 0; i < sizeof o->org.b; i++)
         hash = (hash ^ o->org.b[i]) * 16777619U;
-    hash += channel_of(o);
+    hash += channel_of(o) * CORE_SHARES + share_of(o);
     return hash != 0 ? hash : 1;
 }
 
@@ -182,7 +212,7 @@ static uint32_t index_of(const struct core_outbox_ref *list, uint32_t n, uint64_
     return low;
 }
 
-/* Keeps the list sorted. If the channel or the list has no room, its last entry gives way. Returns
+/* Keeps the list sorted. If the queue or the list has no room, its last entry gives way. Returns
  * the new length. */
 static uint32_t insert(struct core_outbox_ref *list, uint32_t n, uint32_t most,
                        const struct core_outbox_ref *r)
@@ -242,11 +272,12 @@ uint32_t core_outbox_list(const struct core_machine *m, const struct proto_uuid 
 /* All items of an org, in no order. The list stays valid until the next query. */
 static const uint32_t *all_of(struct core_machine *m, const struct proto_uuid *org, uint32_t *n)
 {
-    _Static_assert(CORE_ITEMS_MAX * sizeof(uint32_t) <= PROTO_ANSWER_MAX, "room in m->rows");
+    _Static_assert(CORE_ITEMS_WITH_SHARES_MAX * sizeof(uint32_t) <= PROTO_ANSWER_MAX,
+                   "room in m->rows");
     const struct core_expiry_queue *q = &m->outbox;
     uint32_t *numbers = (uint32_t *)(void *)m->rows;
     *n = 0;
-    for (uint32_t i = 0; i < q->n && *n < CORE_ITEMS_MAX; i++) {
+    for (uint32_t i = 0; i < q->n && *n < CORE_ITEMS_WITH_SHARES_MAX; i++) {
         const struct core_open_hold *o = &q->nodes[q->heap[i]];
         if (proto_uuid_eq(&o->org, org))
             numbers[(*n)++] = (uint32_t)o->index;
@@ -262,7 +293,7 @@ void core_outbox_drop_channel(struct core_machine *m, const struct proto_uuid *o
     for (uint32_t i = 0; i < n && m->failed == 0; i++) {
         struct core_outbox_item *item = item_get(m, org_id, numbers[i]);
         if (item && !is_for_user(item) && item->channel == channel)
-            drop(m, org, numbers[i], item);
+            drop(m, org_id, org, numbers[i], item);
     }
 }
 
@@ -287,7 +318,7 @@ static void forget(struct core_machine *m)
         struct core_org *org = core_org_get(m, &org_id);
         if (!item || !org || !core_job_of(item)->ends(m, &org_id, item))
             return;
-        drop(m, org, number, item);
+        drop(m, &org_id, org, number, item);
     }
 }
 
@@ -342,7 +373,7 @@ static void report_one(struct core_machine *m, const struct proto_report *r)
     if (job->note)
         job->note(m, &org_id, item, r, gives_up(item, r));
     if (r->outcome == PROTO_OUTCOME_DONE || (gives_up(item, r) && !job->kept_until))
-        drop(m, org, r->item, item);
+        drop(m, &org_id, org, r->item, item);
     else if (!item->dead)
         put_off(m, &org_id, r->item, item, r);
 }

@@ -11,8 +11,8 @@
  *              ^--------------------- outbox_retry ----------------------'  '-- 90 days --> gone
  *
  * m->outbox has all items by the time at which something happens to them: a waiting one is tried, a
- * dead one is forgotten. There core_open_hold.index is the item's number, and `id` begins with the
- * channel's. In memory only: a restart fills it from the table of items. An org without channels
+ * dead one is forgotten. There core_open_hold.index is the item's number, and `id` has the channel's
+ * number and the share. In memory only: a restart fills it from the table of items. An org without channels
  * has no items, and costs nothing.
  */
 #ifndef HOLDFAST_LEDGER_CORE_OUTBOX_H
@@ -20,7 +20,9 @@
 
 #include "ledger/core/state.h"
 
-/* Adds an item, if the org has room for one. */
+bool core_outbox_has_room(struct core_machine *m, const struct proto_uuid *org_id,
+                          const struct core_org *org, unsigned share);
+/* Adds an item if there is room for it. Otherwise notes the drop (alert_share.h). */
 void core_outbox_add(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                      uint32_t alert, uint32_t channel);
 void core_outbox_add_for_owner(struct core_machine *m, const struct proto_uuid *org_id,
@@ -42,11 +44,12 @@ __attribute__((warn_unused_result)) int core_outbox_restore(struct core_machine 
 struct core_outbox_ref {
     struct proto_uuid org;
     uint32_t number;
-    uint32_t place; /* of its channel; only from core_outbox_due */
+    uint32_t place; /* of its queue; only from core_outbox_due */
 };
-/* Items that are due, channel by channel: of each its oldest CORE_DUE_PER_CHANNEL. The channels are
- * ordered by their places, and the list has those after the place `after`. If it is full, its last
- * channel may lack items. So page after page every channel comes, however much waits for others. */
+/* A channel has a queue for each share. This lists the items that are due, queue by queue: of each
+ * its oldest CORE_DUE_PER_CHANNEL. The queues are ordered by their places, and the list has those
+ * after the place `after`. If it is full, its last queue may lack items. So page after page every
+ * queue comes, however much waits in others. */
 enum { CORE_DUE_PER_CHANNEL = 12 };
 uint32_t core_outbox_due(const struct core_machine *m, uint32_t after, struct core_outbox_ref *list,
                          uint32_t most);

@@ -247,12 +247,12 @@ static void items(struct page *p)
         p->next = list[i - 1].number;
 }
 
-/* A page ends between two channels, because one message may tell all of a channel's rows. */
+/* A page ends between two queues, because one message may tell all of a queue's rows. */
 static void due_items(struct page *p)
 {
     struct core_outbox_ref list[PROTO_ANSWER_ROWS];
     const uint32_t n = core_outbox_due(p->m, p->after, list, PROTO_ANSWER_ROWS);
-    struct page whole = *p; /* up to the last channel that is complete */
+    struct page whole = *p; /* up to the last queue that is complete */
     for (uint32_t i = 0; i < n && p->m->failed == 0; i++) {
         if (i > 0 && list[i].place != list[i - 1].place) {
             whole = *p;

@@ -34,7 +34,11 @@ static struct proto_guardrail_row row_of(struct page *p, uint32_t number,
                                          const struct core_guardrail *g, struct proto_writer *texts)
 {
     const struct core_text_owner owner = {&p->q->org, CORE_TABLE_guardrail, number};
+    uint8_t whole_request = 0;
+    if (core_machine_level(p->m) >= PROTO_LEVEL_GUARD_PLACES)
+        whole_request = core_guardrail_completed(g).whole_request;
     return (struct proto_guardrail_row){.bound = g->bound,
+                                        .whole_request = whole_request,
                                         .word_list =
                                             core_long_text_get(p->m, owner, &g->words, texts),
                                         CORE_GUARDRAIL_FIELDS};

@@ -394,7 +394,7 @@ static uint32_t marks_of(const struct core_limit *l, const struct core_rate_call
 static struct core_rate_ref ref_of(const struct core_hold_rate *counted)
 {
     struct core_rate_ref ref = counted->ref;
-    ref.of &= ~(uint32_t)(CORE_RATE_SKIPS_CACHE | CORE_RATE_UNEXTENDED);
+    ref.of &= ~(uint32_t)(CORE_RATE_SKIPS_CACHE | CORE_RATE_UNEXTENDED | CORE_RATE_TOOK_PLACE);
     return ref;
 }
 
@@ -479,6 +479,8 @@ void core_rate_hold(struct core_machine *m, const struct core_subject *s,
         core_hold_rates(h)[i] =
             (struct core_hold_rate){match->ref, tokens, tokens, (uint32_t)r->step};
         core_hold_rates(h)[i].ref.of |= marks_of(&match->limit, call, tokens);
+        if (m->group.level >= PROTO_LEVEL_RATE_PLACES && is_new_call(match, call))
+            core_hold_rates(h)[i].ref.of |= CORE_RATE_TOOK_PLACE;
     }
 }
 
@@ -570,6 +572,28 @@ void core_rate_extend(struct core_machine *m, const struct proto_uuid *org_id, s
         counted->last_s = (uint32_t)r->step;
         counted->tokens = tokens;
         add_tokens(r, counted->last);
+    }
+}
+
+void core_rate_return_places(struct core_machine *m, const struct proto_uuid *org_id,
+                             struct core_org *org, const struct core_hold *h)
+{
+    const int64_t second = second_of(h->created_us);
+    if (second < oldest(second_of(m->at.clock_us)))
+        return;
+    for (uint32_t i = 0; i < h->rates; i++) {
+        const struct core_hold_rate *counted = &core_hold_rates(h)[i];
+        if ((counted->ref.of & CORE_RATE_TOOK_PLACE) == 0)
+            continue;
+        struct core_rate *r = rate_of(m, org_id, org, h, i);
+        if (!r)
+            return;
+        const struct core_rate_ref ref = ref_of(counted);
+        r->calls--;
+        if (second == r->step)
+            r->new_calls--;
+        else /* The unsigned sum wraps around, so this subtracts one. */
+            core_steps_add(m, org_id, &ref, second, (struct core_rate_step){.calls = UINT32_MAX});
     }
 }
 

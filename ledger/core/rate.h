@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Limits on calls a minute, tokens a minute, and calls at once (F23, F24). The reserve checks and
  * counts them, so they hold over all edges together. At no point of the log were more calls
- * admitted in the 60 seconds before than a limit allows.
+ * admitted in the 60 seconds before than a limit allows. A call whose hold was released as unsent
+ * (proto/message/release_reason.h) no longer counts as admitted.
  *
  * A rate counts in steps of a second. A step counts until all of it is older than 60 seconds, so
  * 61 steps count at once. With 60 of them, 69 calls could pass a limit of 60.
@@ -102,6 +103,9 @@ bool core_rate_match_target(struct core_machine *m, const struct core_subject *s
  * do not count the call's next try as another call. */
 void core_rate_note_try(struct core_machine *m, const struct proto_uuid *org_id,
                         const struct proto_uuid *id, const struct core_hold *h);
+/* An open hold is released as unsent. Takes back the calls that its reserve has counted. */
+void core_rate_return_places(struct core_machine *m, const struct proto_uuid *org_id,
+                             struct core_org *org, const struct core_hold *h);
 /* Adds the budgets of mode throttle that a hold of this amount goes above the soft limits of. Each
  * limits calls a minute, and counts those that were admitted above it (F16). They follow the limits,
  * by their numbers: of equal refusals the first one is answered. */

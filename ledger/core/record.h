@@ -113,7 +113,8 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   target_index  as budget_index                     -> numbers of the subject's target limits
  *   tried         org, hold id                        the target limits that counted a released hold
  *   mailed_refusal  as counter                        its last mailed refusal (refusal_mail.h)
- *   mail_count    org, day, budget, subject           the refusals that were mailed on that day */
+ *   mail_count    org, day, budget, subject           the refusals that were mailed on that day
+ *   shares        org                                 what its alerts have used (alert_share.h) */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting, struct core_group, fixed, never)                                   \
     X(2, org, org, lasting, struct core_org, fixed, never)                                         \
@@ -199,10 +200,11 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(82, target_index, org, lasting, struct core_target_index, checked, never)                    \
     X(83, tried, org, brief, struct core_tried, checked, by_time)                                  \
     X(84, mailed_refusal, org, lasting, struct core_mailed_refusal, fixed, by_time)                \
-    X(85, mail_count, org, lasting, struct core_mail_count, fixed, by_time)
+    X(85, mail_count, org, lasting, struct core_mail_count, fixed, by_time)                        \
+    X(86, shares, org, lasting, struct core_shares, fixed, never)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 85 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 86 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };
@@ -565,7 +567,9 @@ struct core_guardrail {
     char name[PROTO_NAME_MAX];
     char moderator[PROTO_NAME_MAX];
     uint8_t spare_examples, moderate_answers;
-    uint8_t pad[6];
+    uint8_t whole_request; /* 0: see core_guardrail_completed */
+    uint8_t is_undecided;  /* Nobody has chosen that personal data is left out of whole_request. */
+    uint8_t pad[4];
 };
 
 struct core_binding {
@@ -705,6 +709,8 @@ enum {
     CORE_RATE_UNEXTENDED = 0x20000,  /* its extends do not count */
     /* From PROTO_LEVEL_RATE_MODELS on: a target limit's rate, which `instance` alone names. */
     CORE_RATE_OF_TARGET = 0x102,
+    /* From PROTO_LEVEL_RATE_PLACES on, a further bit in a hold's copy: its reserve has counted a call. */
+    CORE_RATE_TOOK_PLACE = 0x40000,
 };
 struct core_hold_rate {
     struct core_rate_ref ref;
@@ -1084,8 +1090,22 @@ struct core_outbox_item {
     uint32_t attempts; /* that have failed */
     uint8_t dead, note_n;
     uint8_t kind; /* enum core_item_kind */
-    uint8_t pad[1];
+    uint8_t share; /* enum proto_share, from PROTO_LEVEL_ALERT_SHARES on */
     char note[PROTO_NAME_MAX];
+};
+
+enum { CORE_SHARES = 24 }; /* This leaves room for further scopes. */
+enum core_drop_cause { CORE_DROP_DAILY_LIMIT, CORE_DROP_FULL_OUTBOX, CORE_DROP_CAUSES };
+struct core_drops {
+    int64_t since_us, last_us;
+    uint32_t n;
+    uint32_t shares; /* a bit for each share that has had a drop */
+};
+struct core_shares {
+    int64_t day;                  /* counted from 1970 */
+    uint32_t alerts[CORE_SHARES]; /* written on that day */
+    uint32_t items[CORE_SHARES];  /* in the outbox */
+    struct core_drops drops[CORE_DROP_CAUSES];
 };
 
 /* Followed by the price points. */
@@ -1228,6 +1248,7 @@ _Static_assert(sizeof(struct core_trouble) == 824, "trouble record");
 _Static_assert(sizeof(struct core_operator_org) == 136, "operator_org record");
 _Static_assert(sizeof(struct core_setting) == 144, "setting record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");
+_Static_assert(sizeof(struct core_shares) == 248, "shares record");
 _Static_assert(sizeof(struct proto_point) == 16, "price points are stored as they are");
 _Static_assert(sizeof(struct core_hold) + sizeof(uint64_t) +
                        CORE_HOLD_COUNTERS_ALL * (sizeof(struct core_counter_ref) + sizeof(int64_t)) +

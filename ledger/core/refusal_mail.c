@@ -45,9 +45,10 @@ static bool count_mail(struct core_machine *m, struct core_command *x, struct co
 {
     struct bound bounds[2];
     unsigned n = 0;
+    const uint32_t scope = core_has_shares(m) ? a->scope : 0;
     bounds[n++] = bound_of(m, &x->org_id, a->budget, a->subject, CORE_REFUSAL_MAILS_OF_BUDGET);
     if (!is_of_people(a->scope))
-        bounds[n++] = bound_of(m, &x->org_id, 0, 0, CORE_REFUSAL_MAILS_OF_PROGRAMS);
+        bounds[n++] = bound_of(m, &x->org_id, 0, scope, CORE_REFUSAL_MAILS_OF_PROGRAMS);
     for (unsigned i = 0; i < n; i++)
         if (bounds[i].used >= bounds[i].most)
             return false;
@@ -67,8 +68,7 @@ static bool count_mail(struct core_machine *m, struct core_command *x, struct co
 
 static bool may_mail(struct core_machine *m, const struct core_command *x)
 {
-    return x->org->refusal_mail && core_alerts_today(m, x->org) < CORE_MAIL_ALERTS_MAX &&
-           core_people_get(m, &x->org_id)->live_users > 0;
+    return x->org->refusal_mail && core_people_get(m, &x->org_id)->live_users > 0;
 }
 
 static bool describe(struct core_machine *m, const struct core_command *x,
@@ -99,7 +99,8 @@ static void mail_refusal(struct core_machine *m, struct core_command *x,
     /* Such a refusal ends with the running calls. */
     if (x->r->code == PROTO_BUDGET_IN_FLIGHT)
         return;
-    if (!may_mail(m, x) || !describe(m, x, match, &a))
+    if (!may_mail(m, x) || !describe(m, x, match, &a) ||
+        !core_alert_has_room_for_mail(m, &x->org_id, x->org, a.scope))
         return;
     /* Whoever starts a run chooses its budget, and sees the refusal. */
     if (core_run_key_of(m, &x->org_id, match->budget))
@@ -152,6 +153,8 @@ void core_mail_raise(struct core_machine *m, struct core_command *x,
     uint32_t member = core_budget_key_owner(m, &x->org_id, match->budget);
     const bool of_member = match->budget->scope == PROTO_SCOPE_member;
     if ((member == 0 && !of_member) || !may_mail(m, x) || !describe(m, x, match, &a))
+        return;
+    if (!core_has_shares(m) && !core_alert_has_room_for_mail(m, &x->org_id, x->org, a.scope))
         return;
     if (of_member)
         member = a.subject;

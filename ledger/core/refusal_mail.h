@@ -17,7 +17,8 @@
 enum {
     /* Mails a day about one budget. A default for members has this many for each member. */
     CORE_REFUSAL_MAILS_OF_BUDGET = 10,
-    /* Mails a day about all budgets together, except those of the org, its teams and its members. */
+    /* Mails a day about all budgets of a scope together, except those of the org, its teams and its
+     * members. Below PROTO_LEVEL_ALERT_SHARES, these scopes have one such bound between them. */
     CORE_REFUSAL_MAILS_OF_PROGRAMS = 50,
 };
 

@@ -5,6 +5,7 @@
 #include "ledger/core/charge.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/rate.h"
+#include "proto/message/release_reason.h"
 
 static enum proto_code release_check(const struct proto_command *c)
 {
@@ -75,7 +76,11 @@ static void release_hold(struct core_machine *m, struct core_command *x, struct 
     const struct proto_uuid *id = &x->c->body.release.hold;
     struct core_charge nothing = {.command = x->c,
                                   .flags = h->state == CORE_HOLD_OPEN ? 0 : PROTO_FLAG_LATE};
-    if (h->state == CORE_HOLD_OPEN && h->rates > 0)
+    const bool is_unsent = (x->c->body.release.reason & PROTO_RELEASE_UNSENT) != 0 &&
+                           m->group.level >= PROTO_LEVEL_RATE_PLACES && h->state == CORE_HOLD_OPEN;
+    if (is_unsent)
+        core_rate_return_places(m, &x->org_id, x->org, h);
+    else if (h->state == CORE_HOLD_OPEN && h->rates > 0)
         core_rate_note_try(m, &x->org_id, id, h);
     core_charge_pay(m, &x->org_id, x->org, h, id, &nothing);
     struct core_closed *c =
@@ -84,6 +89,7 @@ static void release_hold(struct core_machine *m, struct core_command *x, struct 
     c->fee = nothing.paid_fee;
     c->released = nothing.released;
     c->flags = nothing.flags;
+    c->replaced = is_unsent; /* The call's next reserve must count as a new call. */
     core_answer_settled(x, c);
 }
 

@@ -221,7 +221,7 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
         provider = r->provider;
         failure = r->failure;
         tries = r->tries;
-        if (r->reason == PROTO_RELEASE_COUNT)
+        if ((r->reason & ~PROTO_RELEASE_UNSENT) == PROTO_RELEASE_COUNT)
             reason = proto_str_of(PROTO_RELEASE_COUNT_NAME);
     }
     if (failure != PROTO_FAILURE_NONE)

@@ -49,6 +49,10 @@ static const struct admin_field put[] = {
     ADMIN(guardrail_put, "where", where, SET,
           "any of user, tool_result, output, system, tools (default:\tthe first three)",
           .name_of = proto_place_name, .words = "user|tool_result|output|system|tools"),
+    ADMIN(guardrail_put, "whole_request", whole_request, NAMED,
+          "the rules that check every part of a request, including system prompts and tools "
+          "(default:\tsecrets_and_pii, or none if you choose the places)",
+          .name_of = proto_whole_request_name, .words = "secrets_and_pii|secrets|none"),
     ADMIN(guardrail_put, "restore", restore, NAMED,
           "where to restore redacted values in responses; text excludes tool calls (default:\tall)",
           .name_of = proto_restore_name, .words = "all|text|none"),
@@ -72,6 +76,8 @@ static const struct admin_field row[] = {
     ADMIN(guardrail_row, "word_list", word_list, LINES, NULL, .detail = true, .word_list = true),
     ADMIN_DETAIL(guardrail_row, spare_examples, SWITCH),
     ADMIN_DETAIL(guardrail_row, moderate_answers, SWITCH),
+    ADMIN(guardrail_row, "whole_request", whole_request, NAMED, NULL,
+          .name_of = proto_whole_request_name, .detail = true),
     {0}};
 
 static const struct admin_field show[] = {WHICH(query_head), {0}};

@@ -58,7 +58,10 @@
     X(42, unjoined_node, notice)                                                                   \
     X(43, mixed_versions, notice)                                                                  \
     X(44, damage, warning)                                                                         \
-    X(45, repaired, notice)
+    X(45, repaired, notice)                                                                        \
+    X(46, narrow_guardrail, notice)                                                                \
+    X(47, full_edge, warning)                                                                      \
+    X(48, dropped_alerts, warning)
 /* A notice is no fault: it does not fail `status --check`, and only `repaired` sends an alert. */
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)
 

@@ -139,6 +139,22 @@ test('F102 refused customers cause at most ten mails a day, and a run causes non
     await mail(owner, /Customer c9: the budget "free tier" has refused[^]*No more refusals like this/);
 });
 
+test("F117 mails about refused customers leave room for the mail about a provider's budget", async () => {
+    const org = await Tenant.create(cluster, 'crowd', { deposit: '10' });
+    const owner = await join(cluster, 'crowd', 'owner@crowd.example', 'owner');
+    const { api_key: key } = await org.key('shop');
+    for (let tier = 0; tier < 6; tier++) {
+        const budget = await org.budget('customer', '*', '0.5');
+        await Promise.all(Array.from({ length: 10 }, (_, i) => post(cluster.edgeUrl(1), key, chat('flat', { metadata: { customer_id: `c${i}` } }))));
+        await org.ctl('budget', 'delete', '--budget', `#${budget}`);
+    }
+    assert.equal((await org.ctl('alert', 'list')).alerts.length, 50);
+    await org.budget('provider', 'mock', '0.5');
+    await spend(org, { key }, [402]);
+    assert.equal((await org.ctl('alert', 'list')).alerts[0].scope, 'provider');
+    await mail(owner, /Provider mock: .* has refused/);
+});
+
 test('a member\'s own mail names the lead only if a lead can help', async () => {
     const { org, lead, dev, other } = await company('mails');
     await org.ctl('settings', 'set', '--budget-mails', 'yes');

@@ -7,7 +7,7 @@
 #include "ledger/core/migration.h"
 #include "ledger/core/record.h"
 #include "ledger/usage/fact.h"
-#include "proto/alert.h"
+#include "proto/alert_share.h"
 #include "proto/batch.h"
 #include "proto/envelope.h"
 #include "proto/message/lone.h"

@@ -325,7 +325,8 @@ static void compare_rules(void)
             continue;
         struct proto_reader r = ask((struct proto_query_head){
             .kind = PROTO_QUERY_rules, .org = shadow_org_id(c->org), .cred = c->hash});
-        if (!proto_rules_row_get(&r, &row) || !shadow_has_rules(o, c->key, &row))
+        if (!proto_rules_row_get(&r, &row) ||
+            !shadow_has_rules(o, c->key, &row, shadow_level(&w.shadow)))
             shadow_fail("index %llu: key %u has other rules", (unsigned long long)w.shadow.index,
                         c->key);
     }

@@ -241,6 +241,8 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
+    if (key[0] == CORE_TABLE_shares)
+        return level < 21;
     if (key[0] >= CORE_TABLE_target_limit && key[0] <= CORE_TABLE_mail_count)
         return level < 18;
     if (key[0] == CORE_TABLE_restores)
@@ -276,6 +278,8 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if (c->head.kind == PROTO_CMD_guardrail_put && guard->whole_request != 0)
+        return 21;
     if (c->head.kind == PROTO_CMD_budget_put && budget->replaceable)
         return 20;
     for (uint32_t i = 0; c->head.kind == PROTO_CMD_reserve && i < c->body.reserve.candidates.n; i++)
@@ -466,7 +470,7 @@ static void run(struct shadow *s, unsigned org, const struct shadow_sender *by,
     case PROTO_CMD_guardrail_delete:
     case PROTO_CMD_guardrail_bind:
     case PROTO_CMD_prompt_put:
-        shadow_code(r, shadow_guardrails(&s->org[org], c));
+        shadow_code(r, shadow_guardrails(&s->org[org], c, shadow_level(s)));
         break;
     case PROTO_CMD_limit_put:
     case PROTO_CMD_limit_delete:

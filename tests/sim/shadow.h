@@ -60,8 +60,9 @@ enum {
 #define SHADOW_POOL "\x03"   /* the counter that counts against every model of its budget */
 
 struct shadow_guardrail {
-    bool there, always, spare_examples, moderate_answers, redacts;
+    bool there, always, spare_examples, moderate_answers, redacts, own_places;
     uint32_t pii, words;
+    uint32_t whole_request; /* 0: it was last changed below level 21 */
 };
 
 struct shadow_binding {
@@ -120,7 +121,19 @@ struct shadow_channel {
 };
 
 /* An alert on its way to a channel or an owner, or the mail of an invitation. */
+/* From level 21 on. drops[0] is for the daily limit, and drops[1] for the outbox. */
+enum { SHADOW_SHARES = 16 };
+struct shadow_shares {
+    int64_t day;
+    uint32_t today[SHADOW_SHARES];
+    struct shadow_drops {
+        uint32_t n;
+        int64_t last_us;
+    } drops[2];
+};
+
 struct shadow_item {
+    unsigned share; /* 0: it was added below level 21 */
     bool there, dead, for_admins, for_member, for_key_owner, of_refusal;
     unsigned org, attempts, fresh;   /* fresh: it is of that alert of this entry, counted from 1 */
     uint32_t number, alert, channel; /* number: 0: not known yet */
@@ -260,6 +273,7 @@ struct shadow_hold {
     int64_t cached;          /* part of `used` */
     int64_t ended_us, used;  /* tokens at the end; ended_us 0: as claimed */
     bool replaces, replaced; /* another hold of the same call; by another one */
+    bool may_return, returned; /* its places in the limits on calls */
     struct shadow_batch *batch; /* NULL: it is none */
     bool leased, lapsed;
     int64_t heard_us, missed_us; /* its last reserve or extend; when it was missed since, or 0 */
@@ -317,6 +331,7 @@ struct shadow_org {
     int64_t names_day_us;
     uint32_t alerts, alerts_today, extra_alerts_today;
     int64_t alerts_day;
+    struct shadow_shares shares;
     int64_t low_balance;
     bool poor; /* the balance is below that, and people know */
     struct shadow_channel channel[SHADOW_CHANNELS];
@@ -650,9 +665,11 @@ void shadow_limit(struct shadow *s, unsigned org, const struct proto_command *c,
                   struct proto_result *r);
 
 /* ---- shadow_guardrails.c ---- */
-unsigned shadow_guardrails(struct shadow_org *o, const struct proto_command *c); /* its code */
+unsigned shadow_guardrails(struct shadow_org *o, const struct proto_command *c,
+                           uint32_t level); /* its code */
 uint32_t shadow_binding(const struct shadow_org *o, uint32_t key);
-bool shadow_has_rules(const struct shadow_org *o, uint32_t key, const struct proto_rules_row *row);
+bool shadow_has_rules(const struct shadow_org *o, uint32_t key, const struct proto_rules_row *row,
+                      uint32_t level);
 
 /* ---- shadow_zone.c: seconds since 1970 ---- */
 /* False: the list is not valid. An empty one is. */
@@ -700,6 +717,16 @@ void shadow_tell_event(struct shadow *s);
 /* The first alert of this entry that the machine has not written like that; NULL: they are the
  * same. */
 const char *shadow_alerts_differ(struct shadow *s, struct core_machine *m);
+
+/* ---- shadow_shares.c ---- */
+/* Counts the alert at level 21 or later. false: it is dropped. */
+bool shadow_share_admits(struct shadow *s, const struct shadow_alert *a);
+/* Returns whether today has no room for a mail about a budget of this scope. */
+bool shadow_mails_are_full(const struct shadow *s, unsigned org, unsigned scope);
+/* Sets the item's share. false: it is dropped. */
+bool shadow_share_takes(struct shadow *s, struct shadow_item *item);
+bool shadow_outbox_is_full(const struct shadow *s, unsigned org, unsigned share);
+const char *shadow_shares_differ(const struct shadow *s, struct core_machine *m);
 
 /* ---- shadow_outbox.c ---- */
 void shadow_item_add(struct shadow *s, struct shadow_item item); /* it is due now */

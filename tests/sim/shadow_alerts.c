@@ -44,7 +44,8 @@ static unsigned untold(const struct shadow_thresholds *t, const bool told[101], 
     return highest;
 }
 
-bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t only)
+/* Below level 21, all alerts of an org have one limit. */
+static bool org_admits(struct shadow *s, const struct shadow_alert *a)
 {
     struct shadow_org *o = &s->org[a->org];
     const int64_t today = shadow_now(s) / DAY;
@@ -55,12 +56,20 @@ bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t
     o->alerts_day = today;
     if (is_extra ? o->alerts_today + o->extra_alerts_today >= 2000 : o->alerts_today == 1000)
         return false;
-    if (s->alerts == SHADOW_ALERTS)
-        abort();
     if (is_extra)
         o->extra_alerts_today++;
     else
         o->alerts_today++;
+    return true;
+}
+
+bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t only)
+{
+    struct shadow_org *o = &s->org[a->org];
+    if (shadow_level(s) >= 21 ? !shadow_share_admits(s, a) : !org_admits(s, a))
+        return false;
+    if (s->alerts == SHADOW_ALERTS)
+        abort();
     o->alerts++;
     s->alert[s->alerts++] = *a;
     s->first_changes |= s->ordinal == 0;
@@ -233,7 +242,7 @@ static void mail_member(struct shadow *s, struct shadow_counter *c, bool refused
         c->mailed = 0;
     const bool has_lead = b->scope == PROTO_SCOPE_member && shadow_has_lead(o, a.subject);
     if (step <= c->mailed || (!o->people.budget_mails && !has_lead) ||
-        (o->alerts_day == shadow_now(s) / DAY && o->alerts_today >= 500))
+        ((refused || shadow_level(s) < 21) && shadow_mails_are_full(s, c->org, b->scope)))
         return;
     c->mailed = step;
     (void)shadow_alert_write(s, &a, 0);

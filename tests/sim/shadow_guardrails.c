@@ -25,11 +25,27 @@ static bool is_bound(const struct shadow_org *o, char name)
 
 #define GIVES(member) (v->given >> offsetof(struct proto_guardrail_put_nth, member) & 1)
 
-static unsigned put(struct shadow_org *o, const struct proto_guardrail_put *v)
+static uint32_t whole_request(const struct shadow_guardrail *g, uint32_t level)
+{
+    if (level < 21 || g->whole_request != 0)
+        return g->whole_request;
+    if (g->own_places)
+        return PROTO_WHOLE_none;
+    const bool skips_pii = g->pii == PROTO_ACTION_flag || g->pii == PROTO_ACTION_block;
+    return skips_pii ? PROTO_WHOLE_secrets : PROTO_WHOLE_secrets_and_pii;
+}
+
+static unsigned put(struct shadow_org *o, const struct proto_guardrail_put *v, uint32_t level)
 {
     struct shadow_guardrail *g = &o->guardrail[*v->name.p - 'a'];
     if (!g->there)
         *g = (struct shadow_guardrail){.there = true, .pii = PROTO_ACTION_off};
+    g->whole_request = whole_request(g, level);
+    if (level >= 21 && GIVES(where))
+        g->whole_request = PROTO_WHOLE_none;
+    if (GIVES(whole_request) && v->whole_request != 0)
+        g->whole_request = v->whole_request;
+    g->own_places = GIVES(where) ? v->where != PROTO_USUAL_PLACES : g->own_places;
     g->pii = GIVES(pii) ? v->pii : g->pii;
     g->always = GIVES(always) ? v->always : g->always;
     g->spare_examples = GIVES(spare_examples) ? v->spare_examples : g->spare_examples;
@@ -69,10 +85,10 @@ static unsigned change(struct shadow_org *o, const struct proto_guardrail_bind *
     return PROTO_OK;
 }
 
-unsigned shadow_guardrails(struct shadow_org *o, const struct proto_command *c)
+unsigned shadow_guardrails(struct shadow_org *o, const struct proto_command *c, uint32_t level)
 {
     if (c->head.kind == PROTO_CMD_guardrail_put)
-        return put(o, &c->body.guardrail_put);
+        return put(o, &c->body.guardrail_put, level);
     if (c->head.kind == PROTO_CMD_guardrail_delete)
         return forget(o, *c->body.guardrail_delete.name.p);
     return change(o, &c->body.guardrail_bind, c->head.kind == PROTO_CMD_prompt_put);
@@ -85,7 +101,8 @@ uint32_t shadow_binding(const struct shadow_org *o, uint32_t key)
     return own ? own : teams ? teams : o->binding.number;
 }
 
-bool shadow_has_rules(const struct shadow_org *o, uint32_t key, const struct proto_rules_row *row)
+bool shadow_has_rules(const struct shadow_org *o, uint32_t key, const struct proto_rules_row *row,
+                      uint32_t level)
 {
     const struct shadow_binding all[] = {o->key[key].binding, o->team_binding[o->key[key].team],
                                          o->binding};
@@ -98,6 +115,7 @@ bool shadow_has_rules(const struct shadow_org *o, uint32_t key, const struct pro
         const struct proto_guardrail_row *told = &row->guardrails.e[n++];
         if (n > row->guardrails.n || *told->name.p != b->guardrail || told->pii != g->pii ||
             told->word_list.n != g->words || told->spare_examples != g->spare_examples ||
+            told->whole_request != whole_request(g, level) ||
             told->moderate_answers != g->moderate_answers ||
             (told->moderation == PROTO_ACTION_redact) != g->redacts)
             return false;

@@ -638,6 +638,10 @@ void shadow_release(struct shadow *s, const struct shadow_cred *who, const struc
         shadow_code(r, PROTO_HOLD_UNKNOWN);
         r->flags = PROTO_FLAG_DUPLICATE;
     } else if (h->state <= WAIVED) {
+        if (v->reason >= 0x80 && shadow_level(s) >= 21 && h->state == OPEN) { /* unsent */
+            h->returned = h->may_return;
+            h->replaced = true;
+        }
         shadow_rates_end(s, h, NULL);
         charge(s, h, 0, 0, 0);
         decide(s, h, RELEASED);

@@ -5,6 +5,8 @@
 #include "shadow_world.h"
 #include "shadow_restores.h"
 
+#include "proto/message/release_reason.h"
+
 #include <stdio.h>
 
 uint64_t rnd(uint64_t below)
@@ -396,6 +398,8 @@ static void make_release(unsigned org)
     struct proto_command c = command(PROTO_CMD_release, one_in(50) ? org : h->org, 0);
     c.body.release.hold = h->id;
     c.body.release.token = token_of(h);
+    if (h->index % 2 == 0)
+        c.body.release.reason = PROTO_RELEASE_UNSENT;
     if (one_in(12)) { /* comes before its reserve, which may never come */
         c.body.release.hold = any_id();
         if (!one_in(4))

@@ -97,10 +97,13 @@ void make_credit(unsigned org)
 {
     const struct shadow_org *o = &w.shadow.org[org];
     const bool corrects = o->billing.written_off > 0 && one_in(o->debt > 0 ? 3 : 20);
-    const struct shadow_hold *h =
-        corrects    ? hold_in(org, one_in(2) ? ASSUMED : SETTLED, o->billing.short_index)
-        : one_in(6) ? hold_in(org, OPEN, UINT64_MAX)
-                    : NULL;
+    /* Only charges pass the guard of a top-up by spend, so they are more frequent while it lasts. */
+    const bool is_guarded = o->billing.guard.spent != 0 && o->billing.guard.asked;
+    const struct shadow_hold *h = NULL;
+    if (corrects)
+        h = hold_in(org, one_in(2) ? ASSUMED : SETTLED, o->billing.short_index);
+    else if (one_in(is_guarded ? 2 : 6))
+        h = hold_in(org, OPEN, UINT64_MAX);
     if (!h)
         make_call(org);
     else if (h->state == SETTLED)

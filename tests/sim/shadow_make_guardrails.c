@@ -41,6 +41,10 @@ void make_guardrail(unsigned org)
         put->given |= MAYBE(moderation);
         put->given |= MAYBE(spare_examples);
         put->given |= MAYBE(moderate_answers);
+        put->where = one_in(3) ? 1u << PROTO_PLACE_user : PROTO_USUAL_PLACES;
+        put->whole_request = later_field(21) ? (uint8_t)(1 + rnd(3)) : 0;
+        put->given |= MAYBE(where);
+        put->given |= MAYBE(whole_request);
         break;
     case PROTO_CMD_guardrail_delete:
         c.body.guardrail_delete = (struct proto_guardrail_delete){name, none};

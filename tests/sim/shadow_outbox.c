@@ -12,19 +12,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { ORG_ITEMS = 20000, LIVE_CHANNELS = 20 };
+enum { LIVE_CHANNELS = 20 };
 
 /* ---- items ---- */
-static unsigned items_of(const struct shadow *s, unsigned org)
-{
-    unsigned n = 0;
-    for (unsigned i = 0; i < s->items; i++)
-        n += s->item[i].there && s->item[i].org == org;
-    return n;
-}
-
 void shadow_item_add(struct shadow *s, struct shadow_item item)
 {
+    if (!shadow_share_takes(s, &item))
+        return;
     if (s->items == SHADOW_ITEMS)
         abort();
     item.there = true;
@@ -38,7 +32,7 @@ void shadow_send(struct shadow *s, unsigned alert, uint32_t only)
     const unsigned org = s->alert[alert].org;
     for (uint32_t i = 1; i <= s->org[org].channels; i++) {
         const struct shadow_channel *c = &s->org[org].channel[i];
-        if (!c->live || (only ? i != only : !c->confirmed) || items_of(s, org) == ORG_ITEMS)
+        if (!c->live || (only ? i != only : !c->confirmed))
             continue;
         shadow_item_add(s, (struct shadow_item){.org = org, .fresh = alert + 1, .channel = i});
     }
@@ -179,7 +173,7 @@ static bool send_to(struct shadow *s, unsigned org, uint32_t number)
     const bool confirmed = s->org[org].channel[number].confirmed;
     const struct shadow_alert a = {.org = org,
                                    .kind = confirmed ? PROTO_ALERT_test : PROTO_ALERT_confirm};
-    return items_of(s, org) < ORG_ITEMS && shadow_alert_write(s, &a, number);
+    return !shadow_outbox_is_full(s, org, 1) && shadow_alert_write(s, &a, number);
 }
 
 static void channel_put(struct shadow *s, unsigned org, const struct proto_channel_put *v,
@@ -315,6 +309,8 @@ static int compare_item(void *ctx, const void *key, size_t klen, const void *val
     f->found++;
     if (item->due_us != v.due_us || item->attempts != v.attempts || item->dead != v.dead)
         f->why = "an item of the outbox is due at another time than the shadow's";
+    if (item->share != v.share)
+        f->why = "an item of the outbox has another share than the shadow's";
     return f->why != NULL;
 }
 
@@ -338,7 +334,8 @@ const char *shadow_items_differ(struct shadow *s, struct core_machine *m)
     const struct core_alert_counts counts = core_machine_alerts(m);
     if (counts.waiting + counts.dead != n)
         return "an item of the outbox is lost, or one too many is there";
-    if (look)
+    f.why = shadow_shares_differ(s, m);
+    if (look && !f.why)
         (void)!core_machine_visit(m, compare_item, &f);
     return look && !f.why && f.found != kept ? "a mail to an owner or of an invitation is lost"
                                              : f.why;

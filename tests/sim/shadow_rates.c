@@ -85,7 +85,8 @@ static void tally(const struct shadow *s, unsigned org, const struct shadow_rate
         for (unsigned k = 0; k < h->rates; k++) {
             if (!is_same(s, h, k, org, rate))
                 continue;
-            *calls += (!h->replaces || h->rate[k].each_try) && counts(h->created_us, second);
+            const bool has_place = (!h->replaces || h->rate[k].each_try) && !h->returned;
+            *calls += has_place && counts(h->created_us, second);
             *tokens += tokens_of(h, &h->rate[k], second);
             *open += h->state == OPEN && !h->batch && !h->lapsed;
         }

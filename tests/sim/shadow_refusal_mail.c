@@ -15,10 +15,9 @@ static unsigned users_from_rank(const struct shadow_org *o, unsigned rank)
     return n;
 }
 
-static bool may_mail(const struct shadow *s, const struct shadow_org *o)
+static bool may_mail(const struct shadow_org *o)
 {
-    const bool is_full = o->alerts_day == shadow_now(s) / DAY && o->alerts_today >= 500;
-    return o->refusal_mail && !is_full && users_from_rank(o, 0) > 0;
+    return o->refusal_mail && users_from_rank(o, 0) > 0;
 }
 
 static struct shadow_mail_count *count_of(struct shadow *s, unsigned org, uint32_t budget,
@@ -45,7 +44,7 @@ static bool count(struct shadow *s, const struct shadow_alert *a)
     struct shadow_mail_count *own = count_of(s, a->org, a->budget, a->subject);
     if (a->scope != PROTO_SCOPE_org && a->scope != PROTO_SCOPE_team &&
         a->scope != PROTO_SCOPE_member)
-        all = count_of(s, a->org, 0, 0);
+        all = count_of(s, a->org, 0, shadow_level(s) >= 21 ? a->scope : 0);
     if (own->n == 10 || all->n == 50)
         return false;
     own->n++;
@@ -82,7 +81,7 @@ void shadow_mail_refusal(struct shadow *s, unsigned org, const struct shadow_lin
     const struct shadow_org *o = &s->org[org];
     const struct shadow_budget *b = l->budget;
     struct shadow_alert a;
-    if (!may_mail(s, o) || !shadow_alert_of(s, org, l, &a))
+    if (!may_mail(o) || !shadow_alert_of(s, org, l, &a) || shadow_mails_are_full(s, org, a.scope))
         return;
     if (shadow_is_run_budget(o, b))
         return;
@@ -103,7 +102,9 @@ void shadow_mail_raise(struct shadow *s, unsigned org, const struct shadow_line 
 {
     const struct shadow_org *o = &s->org[org];
     struct shadow_alert a;
-    if (!may_mail(s, o) || !shadow_alert_of(s, org, l, &a) || shadow_is_run_budget(o, l->budget))
+    if (!may_mail(o) || !shadow_alert_of(s, org, l, &a) || shadow_is_run_budget(o, l->budget))
+        return;
+    if (shadow_level(s) < 21 && shadow_mails_are_full(s, org, a.scope))
         return;
     const uint32_t member = shadow_budget_person(s, &a);
     if (!member || member == by || !shadow_role(o, member))

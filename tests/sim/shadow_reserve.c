@@ -432,6 +432,7 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
         h->line[i]->last_hold = shadow_amount(h);
     shadow_rates_claim(s, h, v->tokens);
     h->replaces = ch->replaced != NULL;
+    h->may_return = shadow_level(s) >= 21;
     if (ch->replaced)
         ch->replaced->replaced = true;
     h->rates = ch->rates;

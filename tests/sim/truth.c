@@ -154,7 +154,7 @@ static void check_rate(struct sim_world *w, uint64_t index, const struct shadow_
         const struct shadow_hold *o = &shadow.hold[i];
         for (unsigned j = 0; j < o->rates; j++)
             calls += o->org == h->org && same_rate(&o->rate[j], rate) && !o->replaces &&
-                     o->created_us > h->created_us - MINUTE;
+                     !o->returned && o->created_us > h->created_us - MINUTE;
     }
     if (rpm > 0 && !h->replaces && calls > rpm)
         sim_fail(w,

@@ -4,6 +4,7 @@
  */
 #include "core_rig.h"
 #include "ledger/core/state.h"
+#include "proto/message/release_reason.h"
 
 enum { KEY = 100 };
 
@@ -370,6 +371,60 @@ static void F24_a_call_that_goes_to_another_provider_is_counted_once(void **stat
     call(g, "", 0, PROTO_LIMIT_REQUESTS);
 }
 
+static void release_unsent(struct rig *g, struct proto_uuid hold)
+{
+    struct proto_command c = command(g, PROTO_CMD_release);
+    c.body.release = (struct proto_release){
+        .hold = hold, .token = secret(4000), .reason = PROTO_RELEASE_COUNT | PROTO_RELEASE_UNSENT};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
+static struct proto_uuid replace(struct rig *g, struct proto_uuid hold, unsigned expect)
+{
+    struct proto_command c = reserve_command(g, KEY, 1);
+    c.body.reserve.replaces = hold;
+    assert_int_equal(apply(g, &c), expect);
+    return c.head.id;
+}
+
+static void F117_an_unsent_call_returns_its_place_once(void **state)
+{
+    struct rig *g = *state;
+    assert_int_equal(limit(g, PROTO_SCOPE_key, "", 1, 0, 0), PROTO_OK);
+    raise_level(g, PROTO_LEVEL_RATE_PLACES - 1);
+    release_unsent(g, call(g, "", 0, PROTO_OK));
+    call(g, "", 0, PROTO_LIMIT_REQUESTS);
+    g->clock_us += 61 * SECOND;
+
+    raise_level(g, PROTO_LEVEL_RATE_PLACES);
+    for (int64_t seconds = 0; seconds < 60; seconds += 19) {
+        const struct proto_uuid unsent = call(g, "", 0, PROTO_OK);
+        g->clock_us += seconds * SECOND;
+        call(g, "", 0, PROTO_LIMIT_REQUESTS);
+        release_unsent(g, unsent);
+    }
+    const struct proto_uuid unsent = call(g, "", 0, PROTO_OK);
+    release_unsent(g, unsent);
+    const struct proto_uuid sent = replace(g, unsent, PROTO_OK);
+    release_unsent(g, unsent);
+    call(g, "", 0, PROTO_LIMIT_REQUESTS);
+
+    /* A hold that has taken no place returns none. */
+    assert_int_equal(release(g, sent), PROTO_OK);
+    release_unsent(g, replace(g, sent, PROTO_OK));
+    call(g, "", 0, PROTO_LIMIT_REQUESTS);
+
+    /* Nor does one whose place is older than a minute. */
+    g->clock_us += 61 * SECOND;
+    struct proto_command c = reserve_command(g, KEY, 1);
+    c.body.reserve.ttl_us = 600 * SECOND;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    g->clock_us += 61 * SECOND;
+    call(g, "", 0, PROTO_OK);
+    release_unsent(g, c.head.id);
+    call(g, "", 0, PROTO_LIMIT_REQUESTS);
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, rig_teardown)
 
 /* Else a key that has reached a limit finds out the balance with calls that cost nothing. */
@@ -451,6 +506,7 @@ int main(void)
         TEST(F23_cache_reads_count_neither_at_an_extend_nor_at_the_end),
         TEST(F23_of_the_operators_limit_and_the_orgs_the_lower_one_counts),
         TEST(F24_a_call_that_goes_to_another_provider_is_counted_once),
+        TEST(F117_an_unsent_call_returns_its_place_once),
         TEST(F23_limits_for_models_need_their_level_and_have_bounds),
         TEST(F23_a_deleted_team_and_a_revoked_key_free_the_quota_of_their_limits),
         TEST(F52_a_limit_refuses_before_the_balance_does),

@@ -4,6 +4,7 @@
 #include "ledger/core/limit.h"
 #include "proto/base/buf.h"
 #include "proto/budget.h"
+#include "proto/message/release_reason.h"
 
 #include <search.h>
 #include <stdlib.h>
@@ -27,6 +28,13 @@ struct tally {
     uint32_t max_rpm, max_tpm, max_parallel; /* the operator's, for an org */
     uint32_t life; /* how often the limit was made; of `each`: the life that it has counted in */
     struct base_buf calls; /* the int64_t times of the calls of the last minute */
+};
+
+/* One call in one tally. */
+struct place {
+    struct proto_uuid hold;
+    int64_t clock_us;
+    struct tally *tally;
 };
 
 static int compare(const void *a, const void *b)
@@ -61,6 +69,7 @@ void replay_rates_close(struct replay_rates *r)
 {
     tdestroy(r->tree, free_tally);
     r->tree = NULL;
+    base_buf_close(&r->places);
 }
 
 static struct whose whose(const struct proto_uuid *org, unsigned scope, uint32_t subject,
@@ -147,6 +156,44 @@ void replay_rates_carry(struct replay_rates *r, struct core_machine *m, const st
 
 /* ---- the calls ---- */
 
+static void note_place(struct replay_rates *r, struct tally *e)
+{
+    const struct place place = {r->hold, r->clock_us, e};
+    struct base_buf *places = &r->places;
+    while (base_buf_len(places) > 0 &&
+           ((struct place *)base_buf_at(places))->clock_us < r->clock_us - MINUTE_US)
+        base_buf_take(places, sizeof place);
+    if (base_buf_grow(places, 2 * (base_buf_len(places) + sizeof place)) != 0 ||
+        base_buf_add(places, &place, sizeof place) != 0)
+        r->no_memory = true;
+}
+
+/* Removes one call with this time, unless the tally has begun again since. */
+static void uncount(struct replay_rates *r, struct tally *e, int64_t clock_us)
+{
+    int64_t *times = (int64_t *)base_buf_at(&e->calls);
+    const size_t n = base_buf_len(&e->calls) / sizeof *times;
+    r->calls--;
+    for (size_t i = n; i-- > 0;) {
+        if (times[i] != clock_us)
+            continue;
+        memmove(&times[i], &times[i + 1], (n - i - 1) * sizeof *times);
+        e->calls.end -= sizeof *times;
+        return;
+    }
+}
+
+/* The places of one hold are next to each other, and usually near the end. */
+static void return_places(struct replay_rates *r, const struct proto_uuid *hold)
+{
+    const struct place *places = (const struct place *)base_buf_at(&r->places);
+    size_t i = base_buf_len(&r->places) / sizeof *places;
+    while (i > 0 && !proto_uuid_eq(&places[i - 1].hold, hold))
+        i--;
+    for (; i > 0 && proto_uuid_eq(&places[i - 1].hold, hold); i--)
+        uncount(r, places[i - 1].tally, places[i - 1].clock_us);
+}
+
 static void count(struct replay_rates *r, struct tally *e, uint32_t rpm, uint64_t index)
 {
     const size_t size = sizeof r->clock_us;
@@ -159,6 +206,7 @@ static void count(struct replay_rates *r, struct tally *e, uint32_t rpm, uint64_
         r->no_memory = true;
         return;
     }
+    note_place(r, e);
     r->calls++;
     if (rpm == 0 || r->passed || (uint64_t)n * r->most_of < (uint64_t)r->most * rpm)
         return;
@@ -229,6 +277,7 @@ static void count_call(struct replay_rates *r, const struct proto_command *c,
     const struct whose org = whose(&v->org, PROTO_SCOPE_org, 0, none);
     const struct whose team = whose(&v->org, PROTO_SCOPE_team, v->team, none);
     const struct whose key = whose(&v->org, PROTO_SCOPE_key, v->key, none);
+    r->hold = c->head.id;
     count_org(r, &org, index);
     (void)count_one(r, &team, index);
     (void)count_one(r, &key, index);
@@ -261,6 +310,11 @@ void replay_rates_result(struct replay_rates *r, uint64_t index, int64_t time_us
     case PROTO_CMD_reserve:
         if ((result->flags & PROTO_FLAG_REPLACES) == 0)
             count_call(r, c, &result->body.reserved, index);
+        break;
+    case PROTO_CMD_release:
+        if ((c->body.release.reason & PROTO_RELEASE_UNSENT) != 0 &&
+            (result->flags & PROTO_FLAG_LATE) == 0)
+            return_places(r, &c->body.release.hold);
         break;
     default:
         break;

@@ -2,19 +2,23 @@
  * --rates: counts the admitted calls under each limit on calls a minute, from the commands and
  * results alone; only the member of a key comes from the machine. No 60 seconds may have more of them
  * than the limit that was in force. A call that went to another provider replaces a released one, and
- * counts once. Limits for models or providers are not checked. One thread.
+ * counts once. A call counts no longer once its hold is released as unsent. Limits for models or
+ * providers are not checked. One thread.
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_RATES_H
 #define HOLDFAST_TOOLS_REPLAY_RATES_H
 
 #include "ledger/core/core.h"
+#include "proto/base/buf.h"
 
 struct core_org;
 
-/* Memory: a tally for each limit, and for each customer that a limit `*` has counted; and 8 bytes
+/* Memory: a tally for each limit, and for each customer that a limit `*` has counted; and 40 bytes
  * for each call of their last minute. */
 struct replay_rates {
     void *tree;             /* of tallies, by whom they count (search.h) */
+    struct base_buf places; /* which tallies have counted the holds of the last minute */
+    struct proto_uuid hold; /* of the call that is being counted */
     int64_t clock_us;       /* never goes back */
     int64_t time_us;        /* of the last result */
     uint64_t calls;         /* that were counted */

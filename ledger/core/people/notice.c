@@ -3,6 +3,7 @@
  */
 #include "ledger/core/people/notice.h"
 
+#include "ledger/core/alert_share.h"
 #include "ledger/core/people/site.h"
 #include "ledger/core/people/user.h"
 
@@ -74,12 +75,18 @@ static bool read_next(struct core_machine *m, struct search *s)
     return s->org && s->org->paused != CORE_ORG_DELETED;
 }
 
+static bool has_room(struct core_machine *m, const struct search *s)
+{
+    return s->org->items < CORE_NOTICE_ITEMS_MAX ||
+           core_share_has_reserve(m, s->org_id, PROTO_SHARE_LETTERS);
+}
+
 static bool needs_notice(struct core_machine *m, struct search *s)
 {
     const struct core_notice notice = next_stop(m, s->org_id, s->user);
     s->stops_us = notice.standing.stops_us;
     const bool not_told_yet = notice.standing.soon && s->stops_us != s->user->told_us;
-    return not_told_yet && s->org->items < CORE_NOTICE_ITEMS_MAX &&
+    return not_told_yet && has_room(m, s) &&
            (notice.keys || has_token(m, s->org_id, s->next_user + 1, s->user, &s->steps));
 }
 

@@ -20,8 +20,8 @@
 enum {
     /* One call of core_notice_search stops after reading this many user and token records. */
     CORE_NOTICE_STEPS = 1024,
-    /* No notice is queued while the org's outbox holds this many items. The rest of the outbox is
-     * reserved for alerts. */
+    /* No notice is queued while the org's outbox holds this many items, unless the reserve of its
+     * share has room (alert_share.h). The rest of the outbox is kept for alerts. */
     CORE_NOTICE_ITEMS_MAX = CORE_ITEMS_MAX / 2,
 };
 

@@ -14,13 +14,14 @@ const LINES_OPEN = 5; // Further lines are folded away.
 const PLACES = [
     [['provider', 'credential', 'ceiling_conflict'], 'providers', 'Providers'],
     [['edge', 'no_edge', 'node', 'clock', 'disk', 'certificate', 'certificate_name', 'level', 'history', 'backup', 'drift', 'operator_org',
-        'unconfirmed_holds', 'refused_edge', 'old_edge', 'bill', 'lost_setting', 'lone_mail', 'local_backup', 'two_voters',
+        'unconfirmed_holds', 'full_edge', 'refused_edge', 'old_edge', 'bill', 'lost_setting', 'lone_mail', 'local_backup', 'two_voters',
         'unreachable_node', 'archive', 'old_level', 'missing_edge', 'unjoined_node', 'mixed_versions', 'damage', 'repaired'], 'cluster', 'Cluster'],
     [['no_prices', 'provisional_price', 'unknown_model', 'low_price'], 'models', 'Models and prices'],
-    [['channel'], 'alerts', 'Alerts'],
+    [['channel', 'dropped_alerts'], 'alerts', 'Alerts'],
     [['topup'], 'billing', 'Billing'],
     [['write_off'], 'budgets', 'Budgets'],
     [['key', 'set_aside'], 'keys', 'API keys'],
+    [['narrow_guardrail'], 'guardrails', 'Guardrails'],
     [['token'], 'access', 'Admin tokens'],
 ];
 

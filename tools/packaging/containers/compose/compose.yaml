@@ -4,7 +4,7 @@
 name: holdfast
 
 x-common: &common
-  image: ${HOLDFAST_IMAGE:-holdfast:0.24.0}
+  image: ${HOLDFAST_IMAGE:-holdfast:0.25.0}
   entrypoint: [holdfast-container]
   read_only: true
   cap_drop: [ALL]

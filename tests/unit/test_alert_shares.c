@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A flood of one sort of alerts leaves room for the others, and what is dropped is a health warning
+ * (ledger/core/alert_share.h).
+ */
+#include "core_rig.h"
+#include "ledger/attention/org_lines.h"
+#include "ledger/core/alert.h"
+#include "ledger/core/outbox.h"
+
+enum { KEY = 100, HOLDER = 7 };
+
+static const struct core_org *org(struct rig *g)
+{
+    return core_org_get(g->m, &g->org);
+}
+
+static void raise_to(struct rig *g, uint32_t level)
+{
+    while (core_machine_level(g->m) < level)
+        raise_level(g, core_machine_level(g->m) + 1);
+}
+
+/* The budget alerts as soon as a call costs a dollar. */
+static void add_budget(struct rig *g, unsigned scope, uint32_t subject, const char *selector)
+{
+    struct proto_command c = budget_command(g, scope, subject, selector, PROTO_WINDOW_absolute,
+                                            USD(1), PROTO_MODE_alert_only);
+    c.body.budget_put.alerts = S("\x50");
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
+static void add_channels(struct rig *g, unsigned n)
+{
+    for (unsigned i = 0; i < n; i++) {
+        struct proto_command c = command(g, PROTO_CMD_channel_put);
+        c.body.channel_put = (struct proto_channel_put){
+            .kind = PROTO_CHANNEL_webhook, .label = S("ops"), .hint = S("h"), .sealed = S("s")};
+        assert_int_equal(apply(g, &c), PROTO_OK);
+    }
+}
+
+/* Makes calls for new customers. Returns the number of new alerts. */
+static uint32_t flood(struct rig *g, unsigned customers)
+{
+    static unsigned serial;
+    const uint32_t before = org(g)->alerts;
+    for (unsigned i = 0; i < customers; i++) {
+        char name[32];
+        (void)snprintf(name, sizeof name, "customer %u", serial++);
+        struct proto_command c = reserve_command(g, KEY, USD(1));
+        c.body.reserve.customer = S(name);
+        assert_int_equal(apply(g, &c), PROTO_OK);
+        assert_int_equal(settle(g, c.head.id, USD(1)), PROTO_OK);
+    }
+    return org(g)->alerts - before;
+}
+
+/* Reports a failing provider and a lost node. Returns the number of new alerts. */
+static uint32_t report_outages(struct rig *g)
+{
+    const uint32_t before = org(g)->alerts;
+    struct proto_command c = command(g, PROTO_CMD_outbox_lease);
+    struct proto_outbox_lease *v = &c.body.outbox_lease;
+    c.head.org = (struct proto_uuid){{0}};
+    *v = (struct proto_outbox_lease){.cluster = uuid_of(0xcc), .holder = HOLDER, .names_org = true};
+    v->outages.n = v->troubles.n = 1;
+    v->outages.e[0] = (struct proto_outage){.provider = S("p"), .state = PROTO_OUTAGE_FAILING};
+    v->troubles.e[0] = (struct proto_trouble){.kind = S("node"), .subject = S("3")};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    return org(g)->alerts - before;
+}
+
+/* Returns the text of the last warning about drops, or "". */
+static const char *warning(struct rig *g)
+{
+    static char text[PROTO_ATTENTION_TEXT_MAX + 1];
+    struct attention_list list = {0};
+    const struct org_viewer admin = {.rights = proto_role_rights(PROTO_ROLE_admin)};
+    (void)org_lines_add(&list, g->m, &g->org, admin, g->clock_us);
+    text[0] = '\0';
+    for (unsigned i = 0; i < list.n; i++)
+        if (attention_row(&list, i).kind == ATTENTION_dropped_alerts)
+            attention_copy_text(text, sizeof text, attention_row(&list, i).text);
+    attention_close(&list);
+    return text;
+}
+
+static int setup(void **state)
+{
+    const int rv = rig_setup(state);
+    struct rig *g = *state;
+    raise_to(g, PROTO_LEVEL_ALERT_SHARES - 1);
+    assert_int_equal(pay(g, PROTO_CMD_deposit, USD(10000), ""), PROTO_OK);
+    add_budget(g, PROTO_SCOPE_customer, 0, "*");
+    return rv;
+}
+
+static void F117_below_the_level_all_alerts_share_one_limit(void **state)
+{
+    struct rig *g = *state;
+    assert_int_equal(flood(g, 1050), CORE_ALERTS_MAX);
+    add_budget(g, PROTO_SCOPE_org, 0, "");
+    assert_int_equal(flood(g, 1), 0);
+    assert_string_equal(warning(g), "");
+}
+
+static void F117_customers_leave_the_daily_limits_of_other_alerts_alone(void **state)
+{
+    struct rig *g = *state;
+    raise_to(g, PROTO_LEVEL_ALERT_SHARES);
+    assert_int_equal(flood(g, 1050), CORE_ALERTS_MAX);
+    assert_true(core_alert_get(g->m, &g->org, CORE_ALERTS_MAX)->last);
+    assert_false(core_alert_has_room_for_mail(g->m, &g->org, org(g), PROTO_SCOPE_customer));
+    assert_true(core_alert_has_room_for_mail(g->m, &g->org, org(g), PROTO_SCOPE_org));
+    assert_true(core_alert_has_room_for_mail(g->m, &g->org, org(g), PROTO_SCOPE_member));
+
+    add_budget(g, PROTO_SCOPE_org, 0, "");
+    add_budget(g, PROTO_SCOPE_team, 1, "");
+    add_budget(g, PROTO_SCOPE_key, 1, "");
+    assert_int_equal(flood(g, 1), 3);
+    assert_false(core_alert_get(g->m, &g->org, org(g)->alerts)->last);
+    assert_int_equal(report_outages(g), 2);
+}
+
+static void F117_the_warning_about_drops_ends_a_day_after_the_last_one(void **state)
+{
+    struct rig *g = *state;
+    raise_to(g, PROTO_LEVEL_ALERT_SHARES);
+    assert_int_equal(flood(g, CORE_ALERTS_MAX), CORE_ALERTS_MAX);
+    assert_string_equal(warning(g), "");
+    assert_int_equal(flood(g, 50), 0);
+    tick(g, DAY - SECOND);
+    assert_string_equal(warning(g), "Alerts were dropped because the daily limit was reached: 50 "
+                                    "about customer budgets.");
+    tick(g, SECOND);
+    assert_string_equal(warning(g), "");
+    assert_int_equal(flood(g, CORE_ALERTS_MAX + 1), CORE_ALERTS_MAX);
+    assert_non_null(strstr(warning(g), ": 1 about"));
+}
+
+static void fill_outbox(struct rig *g)
+{
+    add_channels(g, CORE_CHANNELS_MAX);
+    assert_int_equal(flood(g, CORE_ALERTS_MAX), CORE_ALERTS_MAX);
+    assert_int_equal(org(g)->items, CORE_ITEMS_MAX);
+    tick(g, DAY);
+}
+
+static void F117_an_outbox_that_customers_have_filled_takes_other_alerts(void **state)
+{
+    struct rig *g = *state;
+    raise_to(g, PROTO_LEVEL_ALERT_SHARES);
+    fill_outbox(g);
+    add_budget(g, PROTO_SCOPE_org, 0, "");
+    assert_int_equal(flood(g, 1), 2);
+    assert_int_equal(report_outages(g), 2);
+    assert_int_equal(org(g)->items, CORE_ITEMS_MAX + 3 * CORE_CHANNELS_MAX);
+    assert_string_equal(warning(g), "Alerts were dropped because the outbox was full: 20 about "
+                                    "customer budgets.");
+
+    /* The first page has the alerts of the first channel, although 1,000 older ones wait for it. */
+    struct core_outbox_ref due[PROTO_ANSWER_ROWS];
+    const uint32_t n = core_outbox_due(g->m, 0, due, PROTO_ANSWER_ROWS);
+    unsigned newest = 0;
+    for (uint32_t i = 0; i < n && i < CORE_DUE_PER_CHANNEL + 3; i++)
+        newest += due[i].number > CORE_ITEMS_MAX;
+    assert_int_equal(newest, 3);
+
+    for (uint32_t channel = 1; channel <= CORE_CHANNELS_MAX; channel++) {
+        struct proto_command c = command(g, PROTO_CMD_channel_delete);
+        c.body.channel_delete = (struct proto_channel_delete){channel, S("")};
+        assert_int_equal(apply(g, &c), PROTO_OK);
+    }
+    assert_int_equal(org(g)->items, 0);
+    for (unsigned share = 0; share < CORE_SHARES; share++)
+        assert_int_equal(core_shares_get(g->m, &g->org)->items[share], 0);
+}
+
+static void F117_a_share_gets_only_its_reserve_in_an_outbox_that_was_full_before(void **state)
+{
+    struct rig *g = *state;
+    fill_outbox(g);
+    raise_to(g, PROTO_LEVEL_ALERT_SHARES);
+    assert_int_equal(flood(g, 200), 200);
+    assert_int_equal(org(g)->items, CORE_ITEMS_MAX + CORE_SHARE_ITEMS);
+}
+
+int main(void)
+{
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, rig_teardown)
+    const struct CMUnitTest tests[] = {
+        TEST(F117_below_the_level_all_alerts_share_one_limit),
+        TEST(F117_customers_leave_the_daily_limits_of_other_alerts_alone),
+        TEST(F117_the_warning_about_drops_ends_a_day_after_the_last_one),
+        TEST(F117_an_outbox_that_customers_have_filled_takes_other_alerts),
+        TEST(F117_a_share_gets_only_its_reserve_in_an_outbox_that_was_full_before),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
