@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Every tick it renews the lease, if that is due, and asks the ledger which items are due. Of each
- * page it fills parcels, at most one for each channel, and sends them when the last page is read.
+ * page it fills parcels, one for each channel and share, and sends them when the last page is read.
  *
  *   FILLING ──► SENDING ──► REPORTING ──► OVER
  *      └► GATHERING ─┘
  *
- * So a channel gets one message at a time, and waits for no other channel. Mail and HTTP each have a
- * lane with its own limits. If a lane is full, a parcel is emptied and keeps its place in the list:
- * channels take turns, and what is sent was read just before.
+ * A channel waits for no other channel. Mail and HTTP each have a lane with its own limits. If its
+ * lane is full or its channel is busy, a parcel is emptied and keeps its place in the list. So
+ * parcels take turns (turns.h), and what is sent was read just before.
  *
  * Each invitation is a parcel of its own, in a third lane. It starts only if the alerts leave a
  * connection to the mail server free, so a thousand invitations delay no alert.
@@ -25,6 +25,7 @@
 #include "edge/courier/outages.h"
 #include "edge/courier/parcel.h"
 #include "edge/courier/reminder.h"
+#include "edge/courier/turns.h"
 #include "edge/fetch/mail_slot.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -75,7 +76,7 @@ struct courier {
     bool mail_waits; /* The last read has found more mails than could start. */
     uint64_t read_at_ms;
     uint64_t stop_until_ms;
-    TAILQ_HEAD(, parcel) parcels;
+    struct turns turns;
     struct lane mails, posts, invites;
     struct reading due;
     struct gather gather;
@@ -317,14 +318,14 @@ static void tend_lease(struct courier *c, uint64_t now_ms)
 
 static struct lane *lane_of(struct courier *c, const struct parcel *p)
 {
-    return p->invite != 0 || p->is_notice ? &c->invites : p->is_mail ? &c->mails : &c->posts;
+    return parcel_is_letter(p) ? &c->invites : p->is_mail ? &c->mails : &c->posts;
 }
 
 static void drop(struct courier *c, struct parcel *p)
 {
     if (p->state == PARCEL_GATHERING || p->state == PARCEL_SENDING)
         lane_of(c, p)->under_way--;
-    TAILQ_REMOVE(&c->parcels, p, all);
+    TAILQ_REMOVE(&c->turns.parcels, p, all);
     lane_of(c, p)->parcels--;
     parcel_free(p);
 }
@@ -375,6 +376,7 @@ static void on_delivered(struct parcel *p)
 {
     lane_of(p->courier, p)->under_way--;
     p->state = PARCEL_REPORTING;
+    turns_note_verdict(&p->courier->turns, p, uv_now(&p->courier->loop));
     if (p->invite != 0 && p->verdict.outcome == PROTO_OUTCOME_DONE)
         base_log(BASE_LOG_INFO, "invitation_mailed", BASE_I("item", p->rows[0].item), NULL);
     else if (p->invite != 0)
@@ -428,12 +430,12 @@ static void begin_delivery(struct courier *c, struct parcel *p)
 
 /* ---- what is due ---- */
 
-/* The parcel of the channel, owner or invitation, or a new one. NULL: there is no room. */
+/* The parcel of the row's receiver and share, or a new one. NULL: there is no room. */
 static struct parcel *parcel_of(struct courier *c, const struct proto_item_row *r)
 {
     const bool is_mail = r->channel_kind == PROTO_CHANNEL_email;
     struct parcel *p;
-    TAILQ_FOREACH(p, &c->parcels, all)
+    TAILQ_FOREACH(p, &c->turns.parcels, all)
     {
         /* A channel may be replaced by one of another kind. */
         if (parcel_is_for(p, r))
@@ -442,12 +444,11 @@ static struct parcel *parcel_of(struct courier *c, const struct proto_item_row *
     p = parcel_new(r);
     if (p == NULL)
         return NULL;
-    if (lane_of(c, p)->parcels == PARCELS_MAX) {
+    if (lane_of(c, p)->parcels == PARCELS_MAX || !turns_add(&c->turns, p)) {
         parcel_free(p);
         return NULL;
     }
     p->courier = c;
-    TAILQ_INSERT_TAIL(&c->parcels, p, all);
     lane_of(c, p)->parcels++;
     return p;
 }
@@ -455,9 +456,11 @@ static struct parcel *parcel_of(struct courier *c, const struct proto_item_row *
 static bool take(void *arg, const struct proto_item_row *r)
 {
     struct courier *c = arg;
+    const uint64_t now_ms = uv_now(&c->loop);
+    if (turns_is_paused(&c->turns, r, now_ms) || gather_holds_back(&c->gather, r, now_ms))
+        return true;
     struct parcel *p = parcel_of(c, r);
-    if (p != NULL && p->state == PARCEL_FILLING && (p->n == 0 || gather_belongs(&p->rows[0], r)) &&
-        !gather_holds_back(&c->gather, r, uv_now(&c->loop)))
+    if (p != NULL && p->state == PARCEL_FILLING && (p->n == 0 || gather_belongs(&p->rows[0], r)))
         (void)!parcel_add(p, r, true); /* if there is no room: next time */
     return true;
 }
@@ -471,7 +474,7 @@ static bool is_full(const struct courier *c, const struct lane *lane)
 
 static void drop_unused(struct courier *c)
 {
-    for (struct parcel *p = TAILQ_FIRST(&c->parcels), *next; p != NULL; p = next) {
+    for (struct parcel *p = TAILQ_FIRST(&c->turns.parcels), *next; p != NULL; p = next) {
         next = TAILQ_NEXT(p, all);
         if (p->state == PARCEL_OVER || p->n == 0)
             drop(c, p);
@@ -487,13 +490,15 @@ static void end_read(void *arg)
     c->mail_waits = false;
     take_offer(c);
     drop_unused(c); /* is_full must not count them. */
-    for (p = TAILQ_FIRST(&c->parcels); p != NULL; p = next) {
+    for (p = TAILQ_FIRST(&c->turns.parcels); p != NULL; p = next) {
         const struct lane *lane = lane_of(c, p);
         next = TAILQ_NEXT(p, all);
-        if (p->state == PARCEL_FILLING && is_full(c, lane)) {
+        if (p->state != PARCEL_FILLING)
+            continue;
+        if (is_full(c, lane) || turns_receiver_is_busy(&c->turns, p)) {
             c->mail_waits = c->mail_waits || p->is_mail;
             parcel_empty(p);
-        } else if (p->state == PARCEL_FILLING) {
+        } else {
             if (!renewed)
                 renew_secrets(c);
             renewed = true;
@@ -529,7 +534,7 @@ static void close_all(struct courier *c)
     struct parcel *p;
     c->closing = true;
     ledger_client_free(c->ledger);
-    while ((p = TAILQ_FIRST(&c->parcels)) != NULL)
+    while ((p = TAILQ_FIRST(&c->turns.parcels)) != NULL)
         drop(c, p);
     herald_close(&c->herald);
     fetch_close(c->sender.fetcher, NULL, NULL);
@@ -539,7 +544,7 @@ static void close_all(struct courier *c)
 static bool has_work(const struct courier *c)
 {
     const struct parcel *p;
-    TAILQ_FOREACH(p, &c->parcels, all)
+    TAILQ_FOREACH(p, &c->turns.parcels, all)
     {
         if (p->state != PARCEL_FILLING)
             return true;
@@ -608,7 +613,7 @@ int courier_start(struct courier **out, const struct courier_config *config,
     c->tick.data = c;
     own.loop = &c->loop;
     reminder_init(&c->reminder);
-    TAILQ_INIT(&c->parcels);
+    TAILQ_INIT(&c->turns.parcels);
     base_random(&c->holder, sizeof c->holder);
     int rc = uv_loop_init(&c->loop); /* after a failure main exits, so nothing is freed here */
     if (rc == 0)

@@ -5,8 +5,8 @@
  *
  * - After a message about a budget, further alerts about that budget wait for a minute and are
  *   combined. An alert that reports a higher percentage of the budget does not wait.
- * - An alert is old if it is still undelivered after ten minutes, for example after an outage. All
- *   old alerts for a channel are combined, even those whose next retry is not yet due.
+ * - An alert is old if it is still undelivered after ten minutes, for example after an outage. A
+ *   channel's old alerts of one share are combined, even those whose next retry is not yet due.
  */
 #ifndef HOLDFAST_EDGE_COURIER_GATHER_H
 #define HOLDFAST_EDGE_COURIER_GATHER_H
@@ -36,7 +36,7 @@ bool gather_belongs(const struct proto_item_row *first, const struct proto_item_
  * same budget. */
 bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, uint64_t now_ms);
 /* Adds `r` to `parcel`, the message that is being built, if `r` is an old alert for that message's
- * channel. Returns false when the message can take no more alerts. This function is meant as the
+ * channel and share. Returns false when the message can take no more alerts. This function is the
  * callback on_row of struct reading, which iterates over the ledger's undelivered alerts. */
 bool gather_backlog(void *parcel, const struct proto_item_row *r);
 /* Records that a message is being sent, so that gather_holds_back delays further alerts about the

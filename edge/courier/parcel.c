@@ -4,6 +4,7 @@
 #include "edge/courier/format.h"
 #include "edge/courier/invitation.h"
 #include "edge/courier/notice.h"
+#include "proto/alert_share.h"
 #include "proto/base/clock.h"
 #include "proto/budget.h"
 
@@ -27,6 +28,7 @@ struct parcel *parcel_new(const struct proto_item_row *first)
         p->owner = first->owner;
         p->invite = first->invite;
         p->is_notice = first->stop != 0;
+        p->share = proto_share_of(first->kind, first->scope);
         p->is_mail = first->channel_kind == PROTO_CHANNEL_email;
     }
     return p;
@@ -84,7 +86,14 @@ int parcel_add(struct parcel *p, const struct proto_item_row *r, bool due)
 bool parcel_is_for(const struct parcel *p, const struct proto_item_row *r)
 {
     return p->channel == r->channel && p->owner == r->owner && p->invite == r->invite &&
-           p->is_notice == (r->stop != 0) && proto_uuid_eq(&p->org, &r->org);
+           p->is_notice == (r->stop != 0) && proto_uuid_eq(&p->org, &r->org) &&
+           p->share == proto_share_of(r->kind, r->scope);
+}
+
+bool parcel_has_same_receiver(const struct parcel *a, const struct parcel *b)
+{
+    return a->channel == b->channel && a->owner == b->owner && a->invite == b->invite &&
+           a->is_notice == b->is_notice && proto_uuid_eq(&a->org, &b->org);
 }
 
 bool parcel_has(const struct parcel *p, uint32_t item)
@@ -241,7 +250,7 @@ static int mail(struct parcel *p, const struct letter *l, const char *id)
                                      .to = p->address,
                                      .id = id,
                                      .letter = l,
-                                     .is_bulk = p->invite != 0 || p->is_notice,
+                                     .is_bulk = parcel_is_letter(p),
                                      .done = on_mailed,
                                      .arg = p};
     return smtp_send(&order, &p->mail);
@@ -306,11 +315,11 @@ void parcel_send(struct parcel *p, const struct parcel_sender *sender,
     p->done = done;
     name_members(p);
     if (p->invite != 0 && sealed(p).n == 0) {
-        end(p, (struct verdict){PROTO_OUTCOME_DEAD, "the invitation ended before it was mailed"});
+        end(p, verdict_dead("the invitation ended before it was mailed"));
     } else if (p->is_notice && sealed(p).n == 0) {
-        end(p, (struct verdict){PROTO_OUTCOME_DEAD, "the date changed before it was mailed"});
+        end(p, verdict_dead("the date changed before it was mailed"));
     } else if (p->owner != 0 && sealed(p).n == 0) {
-        end(p, (struct verdict){PROTO_OUTCOME_DEAD, "the receiver is no owner any more"});
+        end(p, verdict_dead("the receiver is no owner any more"));
     } else if (!vault_open(&sender->secrets.vault, sealed(p), p->address)) {
         end(p, verdict_failed("the courier's vault.key does not open the address"));
     } else if (p->is_mail && sender->config->smtp == NULL) {

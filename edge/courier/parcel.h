@@ -41,6 +41,8 @@ struct parcel {
     struct proto_uuid org;
     uint32_t channel, owner, invite; /* all but one are 0 */
     bool is_mail, is_notice;         /* is_notice: it tells the user `owner` of a stop */
+    unsigned share;                  /* of all its items (proto/alert_share.h) */
+    uint64_t turn;                   /* see turns.h */
     enum parcel_state state;
     unsigned n, room;
     struct proto_item_row *rows; /* by their items' numbers */
@@ -63,7 +65,14 @@ struct parcel *parcel_new(const struct proto_item_row *first);
 /* Copies the row. 0, -ENOBUFS (it is full), -ENOMEM. */
 __attribute__((warn_unused_result)) int parcel_add(struct parcel *p, const struct proto_item_row *r,
                                                    bool due);
-bool parcel_is_for(const struct parcel *p, const struct proto_item_row *r); /* its receiver */
+/* Returns whether the row has the parcel's receiver and share. */
+bool parcel_is_for(const struct parcel *p, const struct proto_item_row *r);
+bool parcel_has_same_receiver(const struct parcel *a, const struct parcel *b);
+/* Returns whether the parcel is an invitation or a notice, and not about alerts. */
+static inline bool parcel_is_letter(const struct parcel *p)
+{
+    return p->invite != 0 || p->is_notice;
+}
 bool parcel_has(const struct parcel *p, uint32_t item);
 void parcel_empty(struct parcel *p);
 /* Starts the delivery. `done` is called once, from the loop or before this returns: the verdict is

@@ -7,7 +7,9 @@
 #include <stdio.h>
 #include <strings.h>
 
-enum { HTTP_GONE = 410, SMTP_PERMANENT = 500, UTF8_MAX = 4 };
+enum { HTTP_GONE = 410, HTTP_TOO_MANY = 429, SMTP_PERMANENT = 500, UTF8_MAX = 4 };
+/* Exchange and Microsoft 365 answer with these at their limits on messages and on connections. */
+enum { SMTP_TOO_FAST = 421, SMTP_TOO_MANY_CONNECTIONS = 432 };
 
 /* The length of the character at p; 0: it is none that the ledger takes. */
 static size_t clean_length(const char *p)
@@ -48,14 +50,22 @@ struct verdict verdict_failed(const char *why)
     return verdict_of(PROTO_OUTCOME_FAILED, why);
 }
 
+struct verdict verdict_dead(const char *why)
+{
+    return verdict_of(PROTO_OUTCOME_DEAD, why);
+}
+
 struct verdict verdict_of_http(int status)
 {
     char note[PROTO_NAME_MAX];
     (void)snprintf(note, sizeof note, "the receiver answered with status %d", status);
-    return verdict_of(status / 100 == 2     ? PROTO_OUTCOME_DONE
-                      : status == HTTP_GONE ? PROTO_OUTCOME_DEAD
-                                            : PROTO_OUTCOME_FAILED,
-                      note);
+    struct verdict v = verdict_failed(note);
+    if (status / 100 == 2)
+        v.outcome = PROTO_OUTCOME_DONE;
+    else if (status == HTTP_GONE)
+        v.outcome = PROTO_OUTCOME_DEAD;
+    v.is_throttled = status == HTTP_TOO_MANY;
+    return v;
 }
 
 /* Servers repeat the address, or only its local part, in any case of letters. */
@@ -99,7 +109,9 @@ struct verdict verdict_of_mail(const struct fetch_mail_end *end, const char *add
         return verdict_of(PROTO_OUTCOME_DONE, "the mail server has it");
     hide_address(words, sizeof words, end->words, address);
     describe(note, end, words);
-    return verdict_of(is_final(end) ? PROTO_OUTCOME_DEAD : PROTO_OUTCOME_FAILED, note);
+    struct verdict v = verdict_of(is_final(end) ? PROTO_OUTCOME_DEAD : PROTO_OUTCOME_FAILED, note);
+    v.is_throttled = end->code == SMTP_TOO_FAST || end->code == SMTP_TOO_MANY_CONNECTIONS;
+    return v;
 }
 
 void verdict_report(const struct fetch_mail_end *end, char out[VERDICT_REPORT])

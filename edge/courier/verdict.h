@@ -15,11 +15,14 @@ enum { VERDICT_REPORT = FETCH_MAIL_WORDS + 64 };
 struct verdict {
     enum proto_outcome outcome;
     char note[PROTO_NAME_MAX + 1]; /* The note is one line of valid UTF-8. */
+    bool is_throttled;             /* The receiver or the mail server gets too many messages. */
 };
 
 /* Returns the verdict for a temporary failure. `why` is sanitised and truncated to become the
  * note. */
 struct verdict verdict_failed(const char *why);
+/* Returns the verdict for a message that can never be delivered. */
+struct verdict verdict_dead(const char *why);
 struct verdict verdict_of_http(int status);
 /* Returns the verdict for an SMTP result. The ledger must not learn the recipient's `address`,
  * so the note masks it as "a***@example.com". */
