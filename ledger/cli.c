@@ -15,6 +15,8 @@
 #include "ledger/raft/pump.h"
 #include "ledger/server/repair.h"
 #include "ledger/store/archive_history.h"
+#include "ledger/store/data_dir.h"
+#include "ledger/store/flipped_bits.h"
 #include "ledger/store/state_store.h"
 #include "proto/base/clock.h"
 #include "proto/message/lone.h"
@@ -295,12 +297,29 @@ int cli_backup(void *config, const struct args *args)
     return status;
 }
 
+/* Otherwise a flipped bit would cost the backup a whole segment. A running node is left alone. */
+static void restore_bits(const struct args *args, const char *data)
+{
+    struct flipped_bits flipped;
+    struct store_why why;
+    int lock;
+    if (data_dir_lock(data, 0, &lock, &why) != 0)
+        return;
+    if (flipped_bits_restore(data, &flipped, &why) != 0)
+        (void)fprintf(stderr, "%s: warning: %s\n", args->path, why.text);
+    if (flipped.files > 0)
+        (void)fprintf(stderr, "%s: warning: %s. The bit is restored, and nothing is lost\n",
+                      args->path, flipped.last.text);
+    data_dir_release(lock);
+}
+
 int cli_salvage(void *config, const struct args *args)
 {
     const struct committed_sources alone = {.takes_all = true};
     const char *data = args_text(args, "data");
     struct store_why why;
     (void)config;
+    restore_bits(args, data);
     if (damage_find_in_state(data, &why))
         return fail(&(struct job){.args = args}, NODE_EXIT_DATA, why.text);
     if (damage_find_in_log(data, &why))

@@ -2,6 +2,7 @@
 #include "ledger/server/repair.h"
 
 #include "ledger/copy/damage.h"
+#include "ledger/copy/format.h"
 #include "ledger/copy/history.h"
 #include "ledger/copy/rebuild.h"
 #include "ledger/copy/restore_usage.h"
@@ -9,6 +10,7 @@
 #include "ledger/daily/record.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
+#include "ledger/store/flipped_bits.h"
 #include "ledger/store/log_cut.h"
 #include "ledger/store/log_kept.h"
 #include "ledger/store/log_mark.h"
@@ -410,6 +412,21 @@ static int resume(struct repair *r, struct store_why *why)
     return rv;
 }
 
+/* The formats are checked again, because the damaged file could not show its own. */
+static int restore_bits(const struct repair *r, struct store_why *why)
+{
+    struct flipped_bits flipped;
+    const int rv = flipped_bits_restore(r->config->data, &flipped, why);
+    if (flipped.files == 0)
+        return rv;
+    base_log(BASE_LOG_WARN, "bit_restored", BASE_S("cause", flipped.last.text), NULL);
+    /* A repair of the log on record means that no gap is left before it (log_kept.h). */
+    note_repair(r, flipped.in_log && log_kept_cut_start(r->config->data) == 0);
+    if (rv)
+        return rv;
+    return format_check(r->config->data, why);
+}
+
 int repair_if_damaged(const struct node_config *config, const struct node_identity *id,
                       struct proto_text *failure)
 {
@@ -419,7 +436,9 @@ int repair_if_damaged(const struct node_config *config, const struct node_identi
     (void)files_path(config->data, SEEDED, r.seeded);
     if (data_dir_lock(config->data, 0, &lock, &why) != 0)
         return 0;
-    int rv = resume(&r, &why);
+    int rv = restore_bits(&r, &why);
+    if (rv == 0)
+        rv = resume(&r, &why);
     if (rv)
         proto_text_put(failure, why.text);
     const bool damaged = rv == 0 && has_damaged_state(&r, &why);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Before a node opens its data, it makes a damaged state again. It takes the first way that works:
+ * Before a node opens its data, it restores flipped bits in meta pages (flipped_bits.h), and makes a
+ * damaged state again. For the state, it takes the first way that works:
  *
  * 1. Its last audited backup, and the log after it.
  * 2. The whole log, with the archive.

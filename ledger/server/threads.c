@@ -39,7 +39,7 @@ static int fold_log(void *ctx, uint64_t index, struct store_why *why)
 static void allow_write_ahead(struct server *s)
 {
     if (s->checkpoint_level >= PROTO_LEVEL_WRITE_AHEAD)
-        log_store_write_ahead(s->dir.log);
+        log_store_write_ahead(s->dir.log, s->checkpoint_level);
 }
 
 static void on_checkpoint_done(void *ctx, uint64_t index, uint64_t nanos)

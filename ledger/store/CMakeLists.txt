@@ -13,7 +13,7 @@ add_library(holdfast_store STATIC
 target_link_libraries(holdfast_store PUBLIC holdfast_term_runs holdfast_proto hf::lmdb
                                             Threads::Threads)
 target_sources(holdfast_store PRIVATE crash_mark.c log_cut.c log_damage.c log_mark.c repairs.c)
-target_sources(holdfast_store PRIVATE log_kept.c)
+target_sources(holdfast_store PRIVATE env_meta.c env_pages.c flipped_bits.c log_kept.c)
 
 # The log as files: archives and backups.
 add_library(holdfast_archive STATIC

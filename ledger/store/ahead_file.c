@@ -8,7 +8,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 enum { BLOCKS = AHEAD_FILE_BYTES / AHEAD_BLOCK };
@@ -41,17 +40,18 @@ static int write_all(int fd, const uint8_t *p, size_t size, size_t offset)
 }
 
 /* With fallocate, the first write to each block would also change the file system's metadata. */
-static int fill_if_short(int fd)
+static int fill(int fd)
 {
-    static const uint8_t zeros[16 * AHEAD_BLOCK];
-    struct stat st;
-    if (fstat(fd, &st) != 0)
-        return -errno;
-    if (st.st_size >= AHEAD_FILE_BYTES)
-        return 0;
+    uint8_t part[16 * AHEAD_BLOCK];
     int rv = 0;
-    for (size_t offset = 0; rv == 0 && offset < AHEAD_FILE_BYTES; offset += sizeof zeros)
-        rv = write_all(fd, zeros, sizeof zeros, offset);
+    (void)posix_fadvise(fd, 0, 0, POSIX_FADV_RANDOM); /* Read-ahead would make large folios. */
+    for (size_t offset = 0; rv == 0 && offset < AHEAD_FILE_BYTES; offset += sizeof part) {
+        if (pread(fd, part, sizeof part, (off_t)offset) == (ssize_t)sizeof part &&
+            !ahead_has_zero_run(part, sizeof part, AHEAD_ZERO_RUN))
+            continue;
+        memset(part, AHEAD_FILL, sizeof part);
+        rv = write_all(fd, part, sizeof part, offset);
+    }
     return rv;
 }
 
@@ -62,7 +62,7 @@ int ahead_file_open(const char *dir, struct store_why *why)
     if (fd < 0)
         return fail(why, -errno, "open", dir);
     /* An existing file is flushed too, because its creator may have been killed before that. */
-    int rv = fill_if_short(fd);
+    int rv = fill(fd);
     if (rv == 0 && fsync(fd) != 0)
         rv = -errno;
     if (rv)
@@ -143,10 +143,15 @@ static int read_frames(int fd, const char *dir, struct image *file, struct ahead
         const bool is_hidden = has_unreadable_block(file, at->offset, reach);
         if (rv == 0 && !is_hidden)
             return 0;
+        const char *cause = "";
+        if (is_hidden)
+            cause = ": the disk cannot read a block";
+        else if (ahead_frame_is_erased(file->bytes, AHEAD_FILE_BYTES, at))
+            cause = ": it has been overwritten with zeros";
         if (at->offset == suspect)
-            return store_why_set(
-                why, -EUCLEAN, "%s/" AHEAD_NAME " is damaged at byte %zu, entry %" PRIu64 "%s", dir,
-                at->offset, at->index + 1, is_hidden ? ": the disk cannot read a block" : "");
+            return store_why_set(why, -EUCLEAN,
+                                 "%s/" AHEAD_NAME " is damaged at byte %zu, entry %" PRIu64 "%s",
+                                 dir, at->offset, at->index + 1, cause);
         suspect = at->offset;
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/store/env.h"
 
+#include "ledger/store/env_meta.h"
 #include "ledger/store/reader_id.h"
 
 #include <errno.h>
@@ -14,20 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-_Static_assert(sizeof(size_t) == 8, "the offsets below are those of a 64-bit LMDB");
-
-/* LMDB's file begins with two meta pages. Offsets in a meta page, and in what it contains: */
-enum {
-    META_MAGIC = 0xBEEFC0DE,
-    META_VERSION = 1,
-    META_HEAD = 16,     /* the meta record, after the page header */
-    META_PSIZE_AT = 24, /* the page size, in the record of the table of free pages */
-    META_ROOT_AT = 40,  /* the root page, in a table's record */
-    META_FREE_AT = 24,  /* the record of the table of free pages, in the meta record */
-    META_TABLE_SIZE = 48,
-    META_READ = META_HEAD + META_FREE_AT + 2 * META_TABLE_SIZE + 16,
-    READERS_MAX = 126,
-};
+enum { READERS_MAX = 126 };
 enum { MB = 1 << 20, GROWTH_MB = 4096 /* that a reader leaves for the writer */ };
 
 int env_errno(int code)
@@ -66,63 +54,6 @@ int env_fail(struct store_why *why, int code, const char *what, const char *dir)
                          damaged ? "damaged: " : "", mdb_strerror(code), mend);
 }
 
-static uint32_t newer_version(const uint8_t *page)
-{
-    uint32_t magic, version;
-    memcpy(&magic, page + META_HEAD, 4);
-    memcpy(&version, page + META_HEAD + 4, 4);
-    return magic == META_MAGIC && version > META_VERSION ? version : 0;
-}
-
-/* Raises *top_root to the highest root page that this meta page names. -1: it is not a meta
- * page. */
-static int look_at_meta(const uint8_t *page, uint32_t *psize, uint64_t *top_root)
-{
-    uint32_t magic, version;
-    memcpy(&magic, page + META_HEAD, 4);
-    memcpy(&version, page + META_HEAD + 4, 4);
-    if (magic != META_MAGIC || version != META_VERSION)
-        return -1;
-    memcpy(psize, page + META_HEAD + META_PSIZE_AT, 4);
-    for (unsigned i = 0; i < 2; i++) {
-        uint64_t root;
-        memcpy(&root, page + META_HEAD + META_FREE_AT + i * META_TABLE_SIZE + META_ROOT_AT, 8);
-        if (root != UINT64_MAX && root > *top_root)
-            *top_root = root;
-    }
-    return 0;
-}
-
-static int refuse(struct store_why *why, const char *path, const char *fault)
-{
-    return store_why_set(why, -EUCLEAN, "%s %s: damaged", path, fault);
-}
-
-/* A writer lengthens the file before it writes a meta page, so the size is read after those. */
-static int look_at_heads(int fd, const char *path, enum env_mode mode, struct store_why *why)
-{
-    struct stat st;
-    uint8_t head[META_READ];
-    uint32_t psize = 0, other = 0;
-    uint64_t top = 0;
-    const ssize_t n = pread(fd, head, sizeof head, 0);
-    if (n == 0)
-        return mode == ENV_WRITE ? 0 : refuse(why, path, "is empty");
-    if (n != (ssize_t)sizeof head)
-        return refuse(why, path, "is cut short");
-    if (newer_version(head))
-        return store_why_newer(why, path, newer_version(head), META_VERSION);
-    if (look_at_meta(head, &psize, &top) != 0 || psize < 256 || psize > 65536 ||
-        (psize & (psize - 1)) != 0)
-        return refuse(why, path, "has no LMDB head");
-    if (pread(fd, head, sizeof head, psize) != (ssize_t)sizeof head ||
-        look_at_meta(head, &other, &top) != 0 || other != psize)
-        return refuse(why, path, "has no second LMDB head");
-    if (fstat(fd, &st) != 0)
-        return store_why_set(why, -errno, "stat %s: %s", path, strerror(errno));
-    return (uint64_t)st.st_size / psize <= top ? refuse(why, path, "is cut short") : 0;
-}
-
 /* A missing or empty file is a new environment, in mode WRITE. */
 static int look_at_file(const char *dir, enum env_mode mode, struct store_why *why)
 {
@@ -132,7 +63,12 @@ static int look_at_file(const char *dir, enum env_mode mode, struct store_why *w
     if (fd < 0)
         return errno == ENOENT ? 0
                                : store_why_set(why, -errno, "open %s: %s", path, strerror(errno));
-    const int rv = look_at_heads(fd, path, mode, why);
+    uint8_t first_byte;
+    int rv = 0;
+    if (pread(fd, &first_byte, 1, 0) != 0)
+        rv = env_meta_check(fd, path, why);
+    else if (mode != ENV_WRITE)
+        rv = store_why_set(why, -EUCLEAN, "%s is empty: damaged", path);
     (void)close(fd);
     return rv;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Opening LMDB environments, for the stores of this folder. The head of the file is checked first,
- * because LMDB crashes on a file that was cut or is not its own. Codes of LMDB become negative
- * errno codes and words.
+ * Opening LMDB environments, for the stores of this folder. The head of the file is checked first
+ * (env_meta.h), because LMDB crashes on a file that was cut or is not its own. Codes of LMDB become
+ * negative errno codes and words.
  */
 #ifndef HOLDFAST_LEDGER_STORE_ENV_H
 #define HOLDFAST_LEDGER_STORE_ENV_H

@@ -12,13 +12,22 @@
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
+#include "proto/level.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { MARK_FORMAT = 1, MARK_GENERATION_AT = 4, MARK_SUM_BYTES = 4, MARK_BYTES = 16 };
+enum {
+    MARK_FORMAT_PLAIN = 1,
+    MARK_FORMAT_MASKED = 2,
+    MARK_GENERATION_AT = 4,
+    MARK_FILL_AT = 12,
+    MARK_SUM_BYTES = 4,
+    MARK_BYTES = 16,
+    MARK_FILLED_BYTES = MARK_BYTES + 1,
+};
 
 static const char mark_key[] = "ahead";
 
@@ -28,17 +37,21 @@ static struct log_segment *tail(const struct log_store *s)
 }
 
 /* The place of a generation's first frame. No entry may be unfolded. */
-static struct ahead_cursor first_frame(const struct log_store *s, uint64_t generation)
+static struct ahead_cursor first_frame(const struct log_store *s, uint64_t generation,
+                                       enum ahead_layout layout)
 {
     const uint64_t last = tail(s)->last;
-    return (struct ahead_cursor){
-        .generation = generation, .index = last, .term = term_runs_of(&s->runs, last)};
+    return (struct ahead_cursor){.generation = generation,
+                                 .layout = layout,
+                                 .index = last,
+                                 .term = term_runs_of(&s->runs, last)};
 }
 
 /* ---- the mark ---- */
 
 struct mark {
     uint64_t format, generation;
+    enum ahead_layout layout;
     size_t txn_id; /* of the segment's last transaction */
 };
 
@@ -47,12 +60,17 @@ static uint32_t mark_checksum(const uint8_t *value, size_t n)
     return record_checksum(mark_key, strlen(mark_key), value, n);
 }
 
-static void put_mark(uint8_t bytes[MARK_BYTES], uint64_t generation)
+/* Returns its size. */
+static size_t put_mark(uint8_t bytes[MARK_FILLED_BYTES], uint64_t generation,
+                       enum ahead_layout layout)
 {
-    enum { SUM_AT = MARK_BYTES - MARK_SUM_BYTES };
-    base_put_le(bytes, MARK_FORMAT, 4);
+    size_t sum_at = MARK_FILL_AT;
+    base_put_le(bytes, layout == AHEAD_MASKED ? MARK_FORMAT_MASKED : MARK_FORMAT_PLAIN, 4);
     base_put_le(bytes + MARK_GENERATION_AT, generation, 8);
-    base_put_le(bytes + SUM_AT, mark_checksum(bytes, SUM_AT), MARK_SUM_BYTES);
+    if (layout == AHEAD_FILLED)
+        bytes[sum_at++] = AHEAD_FILL;
+    base_put_le(bytes + sum_at, mark_checksum(bytes, sum_at), MARK_SUM_BYTES);
+    return sum_at + MARK_SUM_BYTES;
 }
 
 /* Every later format also begins with its number and ends with the checksum. */
@@ -73,12 +91,16 @@ static int find_mark(MDB_cursor *names, struct mark *out)
     while ((rv = mdb_cursor_get(names, &key, &value, MDB_NEXT)) == 0) {
         const bool has_key =
             key.mv_size == strlen(mark_key) && memcmp(key.mv_data, mark_key, key.mv_size) == 0;
-        if (!has_key && value.mv_size != MARK_BYTES)
+        if (!has_key && value.mv_size != MARK_BYTES && value.mv_size != MARK_FILLED_BYTES)
             continue;
         if (!has_key || !is_sound_mark(&value))
             return MDB_CORRUPTED;
         out->format = base_get_le(value.mv_data, 4);
         out->generation = base_get_le((const uint8_t *)value.mv_data + MARK_GENERATION_AT, 8);
+        if (out->format == MARK_FORMAT_MASKED)
+            out->layout = AHEAD_MASKED;
+        else if (value.mv_size == MARK_FILLED_BYTES)
+            out->layout = AHEAD_FILLED;
     }
     if (rv == MDB_NOTFOUND)
         return 0;
@@ -106,7 +128,7 @@ static int get_mark(MDB_env *env, struct mark *out)
 }
 
 /* -EAGAIN: the segment has changed since it was loaded. */
-static int read_generation(struct log_store *s, uint64_t *generation, struct store_why *why)
+static int read_mark(struct log_store *s, struct mark *out, struct store_why *why)
 {
     char path[PATH_MAX];
     struct mark mark = {0};
@@ -117,11 +139,11 @@ static int read_generation(struct log_store *s, uint64_t *generation, struct sto
                              s->dir);
     if (rv)
         return env_fail(why, rv, "read", path);
-    if (mark.format > MARK_FORMAT)
-        return store_why_newer(why, path, mark.format, MARK_FORMAT);
+    if (mark.format > MARK_FORMAT_MASKED)
+        return store_why_newer(why, path, mark.format, MARK_FORMAT_MASKED);
     if (mark.txn_id != tail(s)->loaded_txn_id)
         return -EAGAIN;
-    *generation = mark.generation;
+    *out = mark;
     return 0;
 }
 
@@ -140,18 +162,18 @@ static int add_terms(struct log_store *s, unsigned from)
 int log_ahead_load(struct log_store *s, struct store_why *why)
 {
     struct log_ahead *a = &s->ahead;
-    uint64_t generation = 0;
+    struct mark mark = {0};
     if (s->n == 0 || s->prefix[0] != '\0')
         return 0;
-    int rv = read_generation(s, &generation, why);
+    int rv = read_mark(s, &mark, why);
     if (rv == -EUCLEAN && s->skips_bad_frames)
         return 0;
-    if (rv || generation == 0)
+    if (rv || mark.generation == 0)
         return rv;
-    struct ahead_cursor at = first_frame(s, generation);
+    struct ahead_cursor at = first_frame(s, mark.generation, mark.layout);
     rv = ahead_file_read(s->dir, &at, &a->unfolded, why);
     /* After a fold, the writer overwrites the frames. What we have read then means nothing. */
-    const int again = read_generation(s, &generation, why);
+    const int again = read_mark(s, &mark, why);
     if (again)
         return again;
     if (rv && !(rv == -EUCLEAN && s->skips_bad_frames))
@@ -206,16 +228,16 @@ static uint64_t new_generation(void)
     return generation;
 }
 
-static int fold(struct log_store *s, uint64_t generation, struct store_why *why)
+static int fold(struct log_store *s, uint64_t generation, enum ahead_layout layout,
+                struct store_why *why)
 {
     struct log_ahead *a = &s->ahead;
     if (s->broken.text[0] != '\0')
         return store_why_set(why, -EIO, "%s", s->broken.text);
     const struct log_append entries = {a->unfolded.entries, a->unfolded.n};
-    uint8_t bytes[MARK_BYTES];
-    put_mark(bytes, generation);
+    uint8_t bytes[MARK_FILLED_BYTES];
     MDB_val key = {strlen(mark_key), (void *)mark_key};
-    MDB_val mark = {sizeof bytes, bytes};
+    MDB_val mark = {put_mark(bytes, generation, layout), bytes};
     const int rv = log_write_fold(s, &entries, &key, &mark, why);
     if (rv)
         return break_log(s, rv, why);
@@ -223,7 +245,7 @@ static int fold(struct log_store *s, uint64_t generation, struct store_why *why)
     pthread_mutex_lock(&s->mutex);
     a->unfolded.n = 0;
     a->unfolded.used = 0;
-    a->at = first_frame(s, generation);
+    a->at = first_frame(s, generation, layout);
     pthread_mutex_unlock(&s->mutex);
     return 0;
 }
@@ -232,13 +254,13 @@ int log_ahead_end(struct log_store *s, struct store_why *why)
 {
     if (s->ahead.at.generation == 0)
         return 0;
-    return fold(s, 0, why);
+    return fold(s, 0, AHEAD_ZEROED, why);
 }
 
-static bool is_allowed(struct log_store *s)
+static enum ahead_layout allowed_layout(struct log_store *s)
 {
     pthread_mutex_lock(&s->mutex);
-    const bool allowed = s->ahead.is_allowed;
+    const enum ahead_layout allowed = s->ahead.allowed;
     pthread_mutex_unlock(&s->mutex);
     return allowed;
 }
@@ -248,8 +270,7 @@ static bool suits_frame(struct log_store *s, const struct log_append *appends, u
     const struct log_ahead *a = &s->ahead;
     const struct log_segment *g = tail(s);
     const uint64_t unfolded_bytes = a->unfolded.used + (uint64_t)a->unfolded.n * ENTRY_OVERHEAD;
-    if (!is_allowed(s) || n == 0 || g->last < g->first ||
-        g->bytes + unfolded_bytes >= s->segment_bytes)
+    if (n == 0 || g->last < g->first || g->bytes + unfolded_bytes >= s->segment_bytes)
         return false;
     uint64_t next = g->last + a->unfolded.n + 1;
     for (unsigned i = 0; i < n; i++) {
@@ -270,11 +291,38 @@ static int open_file(struct log_store *s, struct store_why *why)
     a->fd = ahead_file_open(s->dir, why);
     if (a->fd < 0)
         return a->fd;
+    a->needs_fill = false;
     a->frame = malloc(AHEAD_FRAME_MAX);
     if (a->frame)
         return 0;
     (void)close(a->fd);
     return store_why_set(why, -ENOMEM, "no memory to write %s", s->dir);
+}
+
+static void close_file(struct log_ahead *a)
+{
+    if (!a->frame)
+        return;
+    (void)close(a->fd);
+    free(a->frame);
+    a->frame = NULL;
+}
+
+/* Opening the file fills it. It must be filled and durable before a mark refers to it. */
+static int begin_generation(struct log_store *s, enum ahead_layout layout, struct store_why *why)
+{
+    struct log_ahead *a = &s->ahead;
+    if (a->needs_fill || a->file_layout != layout) {
+        const int rv = log_ahead_end(s, why);
+        if (rv)
+            return rv;
+        close_file(a);
+        a->file_layout = layout;
+    }
+    const int rv = open_file(s, why);
+    if (rv)
+        return break_log(s, rv, why);
+    return fold(s, new_generation(), layout, why);
 }
 
 /* Shows the entries of a durable frame to other threads. */
@@ -299,18 +347,21 @@ static int publish(struct log_store *s, const struct log_append *appends, unsign
     return 0;
 }
 
-static int write_frame(struct log_store *s, const struct log_append *appends, unsigned n,
-                       struct store_why *why)
+static int write_frame(struct log_store *s, enum ahead_layout layout,
+                       const struct log_append *appends, unsigned n, struct store_why *why)
 {
     struct log_ahead *a = &s->ahead;
     const size_t size = ahead_frame_bytes(appends, n);
-    int rv = open_file(s, why); /* The file must be durable before a mark refers to it. */
-    if (rv == 0 && (a->at.generation == 0 || a->at.offset + size > AHEAD_FILE_BYTES))
-        rv = fold(s, new_generation(), why);
+    int rv = 0;
+    if (a->at.generation == 0 || a->at.layout != layout || a->at.offset + size > AHEAD_FILE_BYTES)
+        rv = begin_generation(s, layout, why);
     if (rv)
         return rv;
     const size_t offset = a->at.offset;
     ahead_frame_put(a->frame, &a->at, appends, n);
+    /* No head of this generation will lie within the frame, but a later one may. */
+    if (layout == AHEAD_FILLED && ahead_has_zero_run(a->frame, size, AHEAD_BLOCK))
+        a->needs_fill = true;
     rv = ahead_file_write(a->fd, s->dir, a->frame, size, offset, why);
     if (rv)
         return rv;
@@ -320,9 +371,10 @@ static int write_frame(struct log_store *s, const struct log_append *appends, un
 int log_ahead_append(struct log_store *s, const struct log_append *appends, unsigned n,
                      struct store_why *why)
 {
-    if (!suits_frame(s, appends, n))
+    const enum ahead_layout layout = allowed_layout(s);
+    if (layout == AHEAD_ZEROED || !suits_frame(s, appends, n))
         return log_ahead_end(s, why);
-    const int rv = write_frame(s, appends, n, why);
+    const int rv = write_frame(s, layout, appends, n, why);
     if (rv)
         return break_log(s, rv, why);
     return 1;
@@ -335,20 +387,22 @@ void log_ahead_close(struct log_store *s)
         return;
     /* If this fails, the frames stay current, and the next start folds them. */
     (void)!log_ahead_end(s, &why);
-    (void)close(s->ahead.fd);
-    free(s->ahead.frame);
+    close_file(&s->ahead);
 }
 
 /* ---- log_store.h ---- */
 
-void log_store_write_ahead(struct log_store *s)
+void log_store_write_ahead(struct log_store *s, uint32_t level)
 {
     CHECK(s->mode == LOG_STORE_WRITE && s->prefix[0] == '\0');
-    if (is_allowed(s))
-        return;
-    ahead_file_prepare(s->dir);
+    const enum ahead_layout before = allowed_layout(s);
+    enum ahead_layout layout = AHEAD_FILLED;
+    if (level >= PROTO_LEVEL_AHEAD_FILL)
+        layout = AHEAD_MASKED;
+    if (before == AHEAD_ZEROED)
+        ahead_file_prepare(s->dir);
     pthread_mutex_lock(&s->mutex);
-    s->ahead.is_allowed = true;
+    s->ahead.allowed = layout;
     pthread_mutex_unlock(&s->mutex);
 }
 
@@ -358,7 +412,7 @@ int log_store_fold(struct log_store *s, struct store_why *why)
     int rv = 0;
     pthread_mutex_lock(&s->writing);
     if (s->ahead.unfolded.n > 0)
-        rv = fold(s, new_generation(), why);
+        rv = begin_generation(s, s->ahead.at.layout, why);
     pthread_mutex_unlock(&s->writing);
     return rv;
 }

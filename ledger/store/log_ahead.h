@@ -5,7 +5,10 @@
  * The *mark* is the record "ahead" in the main table of the newest segment. It names the generation
  * of the frames that continue that segment. Generation 0, or no mark, means that none do.
  *
- *   mark:  format u32 | generation u64 | checksum of the key and the preceding bytes u32
+ *   mark:  format u32 | generation u64 | [fill u8] | checksum of the key and the preceding bytes u32
+ *
+ * The mark also states the layout of the frames. In format 1, `fill` tells AHEAD_FILLED from
+ * AHEAD_ZEROED, and older releases ignore it. A closed mark has format 1 and no `fill`.
  *
  * A *fold* is one transaction that appends the entries of all frames and replaces the mark. So
  * after a crash each entry is either in the segment or in a current frame, and never in both.
@@ -17,7 +20,9 @@
  *                 and before any other transaction
  *
  * Truncations, new segments, configurations and large commits happen only while the mark is closed.
- * So frames only append, and a sealed segment never has an open mark.
+ * So frames only append, and a sealed segment never has an open mark. The file is also filled only
+ * then, and is durable before the mark opens. A change of layout goes through these same steps, so
+ * a crash finds a closed mark or a file that fits the open one.
  */
 #ifndef HOLDFAST_LEDGER_STORE_LOG_AHEAD_H
 #define HOLDFAST_LEDGER_STORE_LOG_AHEAD_H
@@ -26,11 +31,13 @@
 
 struct log_ahead {
     /* The store's mutex guards these. Only the writer changes `unfolded` and `due_ms`. */
-    bool is_allowed;
-    struct log_page unfolded; /* the entries of the current frames */
-    uint64_t due_ms;          /* when they must be folded */
+    enum ahead_layout allowed; /* for new frames; AHEAD_ZEROED: the file may not be used */
+    struct log_page unfolded;  /* the entries of the current frames */
+    uint64_t due_ms;           /* when they must be folded */
     /* Only the writer uses these. */
-    struct ahead_cursor at; /* generation 0: the mark is closed */
+    struct ahead_cursor at;        /* generation 0: the mark is closed */
+    enum ahead_layout file_layout; /* of all frames since the file was opened */
+    bool needs_fill; /* The file has zeros that the next generation would take for damage. */
     int fd;
     uint8_t *frame; /* AHEAD_FRAME_MAX bytes; NULL: the file is not open */
 };

@@ -85,8 +85,9 @@ __attribute__((warn_unused_result)) int log_store_append(struct log_store *s,
 
 /* Lets appends use the write-ahead file, until the log is closed. Programs before 0.23.0 do not see
  * unfolded entries, so call it only when they refuse the directory. Not for a log with a prefix.
- * Any thread, one at a time. It may write the file. */
-void log_store_write_ahead(struct log_store *s);
+ * `level` is the feature level of the durable state, and chooses the file's format. Call it again
+ * when that rises. Any thread, one at a time. It may write the file. */
+void log_store_write_ahead(struct log_store *s, uint32_t level);
 
 /* The age at which an entry is due for a fold. The fold then ends within a second, and does not
  * delay a client that calls once a second. */

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { Cluster } from '../e2e/lib/cluster.mjs';
 import { Load, compareWithLog } from '../e2e/lib/load.mjs';
+import { aheadFormat } from '../e2e/lib/state-file.mjs';
 import { Tenant, dollars, importPrices, mockStats, nodesAgree, priced } from '../e2e/lib/tenant.mjs';
 import { until, within } from '../e2e/lib/wait.mjs';
 import { fixedChance } from './lib/chance.mjs';
@@ -21,12 +22,14 @@ const MAJORITY = Math.floor(NODES.length / 2) + 1;
 const FILL_SEGMENT_MS = 180_000;
 const FRAME_BLOCK = 4096;
 const FRAME_HEAD = 32;
+const AHEAD_FORMAT = 2;
 
 // The flushes in which the power fails. tears: a file that has several unflushed sectors then.
 // cuts: a file that has at least one, which is all that a small frame changes.
+// frames: the cut finds current frames, in the newest format.
 // elect: only an election makes that flush. report: only a report makes it soon.
 const FLUSHES = [
-    { pattern: 'sync */log/AHEAD', cuts: /^log\/AHEAD$/ },
+    { pattern: 'sync */log/AHEAD', cuts: /^log\/AHEAD$/, frames: true },
     { pattern: 'sync */log/*[0-9]/data.mdb', tears: /^log\/\d+\/data\.mdb$/ },
     { pattern: 'write */log/*/data.mdb' },
     { pattern: 'sync */vote/data.mdb', tears: /^vote\/data\.mdb$/, elect: true },
@@ -117,6 +120,7 @@ async function restart({ cluster }, before) {
     for (const n of NODES) {
         const [, term] = await cluster.nodes.get(n).waitLine(/"event":"role".*"term":(\d+)/);
         assert.ok(Number(term) >= before[n - 1].term, `node ${n} has lost its vote`);
+        assert.ok(!existsSync(join(cluster.dataDir(n), 'REPAIRED')), `node ${n} took a power cut for damage`);
     }
 }
 
@@ -142,6 +146,10 @@ async function cutInEachFlush(t, random, laps) {
         assert.ok(!flush.tears || torn.some((path) => flush.tears.test(path)), `${flush.tears} was not torn`);
         const cut = files.filter((file) => file.lost + file.kept > 0).map((file) => file.path);
         assert.ok(!flush.cuts || cut.some((path) => flush.cuts.test(path)), `${flush.cuts} was not cut`);
+        if (flush.frames) {
+            const formats = NODES.map((n) => aheadFormat(join(cluster.dataDir(n), 'log')));
+            assert.ok(formats.includes(AHEAD_FORMAT), `the write-ahead files have the formats ${formats}`);
+        }
         await checkDisks(scene, before);
         await restart(scene, before);
     }

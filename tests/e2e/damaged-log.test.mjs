@@ -12,7 +12,7 @@ import { Life } from './lib/life/life.mjs';
 import { todaysPrograms } from './lib/life/time.mjs';
 import { program, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
-import { editStoreFile, zeroPagesWith } from './lib/state-file.mjs';
+import { editStoreFile, flipOlderTransaction, zeroPagesWith } from './lib/state-file.mjs';
 import { importPrices, nodesAgree, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -35,6 +35,8 @@ async function start(t, options) {
     const lines = async (kind) => (await cluster.ctl('status')).attention.filter((line) => line.kind === kind);
     return {
         daily, cluster, data, log, segments, lines,
+        /** The lines that fail `status --check`. A few seconds after each start, these clusters also report that they have no edge. */
+        faults: async () => (await cluster.ctl('status')).attention.filter(({ kind, severity }) => severity !== 'notice' && kind !== 'no_edge'),
         orgs: async (of = cluster) => JSON.stringify(await of.ctl('org', 'list', '--token-file', join(cluster.dir, 'operator.token'))),
         /** Adds an entry that has this name, and then another one. */
         async write(name) {
@@ -87,8 +89,8 @@ test('a single node repairs its log from the backup, or names the gap', async (t
         await repairs(1);
         await node.replaysFromEntry1();
         assert.equal((await daily.day()).assumed, 0);
-        const { attention } = await cluster.ctl('status', '--check');
-        assert.match(attention.find(({ kind }) => kind === 'repaired').text, /^Node 1 has repaired its damaged log/);
+        assert.deepEqual(await node.faults(), []);
+        assert.match((await lines('repaired'))[0].text, /^Node 1 has repaired its damaged log/);
         assert.equal(readdirSync(log).filter((name) => name.startsWith('damaged-')).length, 1, 'the damaged segment is kept');
     });
     await t.test('a start completes a cut that a crash has interrupted, and lists the repair even if the cut is old', async () => {
@@ -136,13 +138,22 @@ test('a single node repairs its log from the backup, or names the gap', async (t
         assert.match(failed.problem, /has a gap/);
         assert.match((await cluster.ledger('backup', 1, '--to', join(cluster.dir, 'with-gap'))).stderr, /lacks the entries before \d+/);
         assert.equal((await cluster.tryCtl('status', '--check')).status, NEEDS_ATTENTION);
+        assert.ok((await node.faults()).some(({ kind }) => kind === 'damage'));
         const accepted = await daily.day({ args: ['--clear-drift'] });
         assert.equal(accepted.assumed, accepted.index);
-        await cluster.ctl('status', '--check');
+        assert.deepEqual(await node.faults(), []);
         await daily.day();
         await daily.day();
         assert.ok(existsSync(join(complete.backup, FIRST_FILE)), 'the last complete backup stays');
         assert.deepEqual(await lines('repaired'), repaired, 'a gap is no repair');
+    });
+    await t.test('F117 a restored bit does not pass for the repair of the gap', async () => {
+        const earlier = (await lines('repaired')).map(({ subject }) => subject);
+        await restart(() => flipOlderTransaction(segments().at(-1)));
+        const added = (await lines('repaired')).filter(({ subject }) => !earlier.includes(subject));
+        assert.equal(added.length, 1);
+        assert.doesNotMatch(added[0].text, /damaged log/);
+        assert.match((await cluster.replay(1)).json.cause, /has a gap.*damaged segment/);
     });
     await t.test('a node that has lost the end of its log stops, and salvage saves its state', async () => {
         const before = await orgs();

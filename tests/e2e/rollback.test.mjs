@@ -18,6 +18,7 @@ import { run } from './lib/process.mjs';
 import { oldPrograms } from './lib/released.mjs';
 import { sendRoute } from './lib/routes.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
+import { aheadFormat } from './lib/state-file.mjs';
 import { Tenant, priced } from './lib/tenant.mjs';
 
 const NEW = dirname(program('holdfastctl'));
@@ -154,6 +155,37 @@ test('after a crash around `cluster upgrade`, 0.22.0 has every entry, or refuses
     assert.match(refused.stdout + refused.stderr, /run a newer version/);
     assert.deepEqual(contents(), before);
     assert.equal((await cluster.replay(1)).json.orgs.length, 5);
+});
+
+test('F117 0.24.0 and this version read each other\'s write-ahead file after a crash, until the level is raised', async (t) => {
+    const old = oldPrograms('63c1f8ae');
+    const cluster = Cluster.make(t, { nodes: 1, edges: 0, bin: old });
+    await cluster.init();
+    const config = join(cluster.dir, 'node-1.conf'), log = join(cluster.dataDir(1), 'log');
+    appendFileSync(config, '\n[limits]\ncheckpoint_ms = 3600000\n'); // Only a clean stop stores the level.
+    await cluster.startAll();
+    await Tenant.create(cluster, 'first', { deposit: '1' });
+    await cluster.endNode(1);
+    let orgs = (await cluster.replay(1)).json.orgs.length;
+    async function writeAndCrash(bin, format) {
+        cluster.bin = bin;
+        await cluster.startAll();
+        await Tenant.create(cluster, `org-${++orgs}`, { deposit: '1' });
+        await cluster.killNode(1);
+        assert.equal(aheadFormat(log), format);
+        assert.equal((await cluster.replay(1)).json.orgs.length, orgs);
+    }
+    for (const bin of [old, NEW, old, NEW]) {
+        await writeAndCrash(bin, 1);
+    }
+
+    await cluster.startAll();
+    await cluster.ctl('cluster', 'upgrade');
+    await cluster.endNode(1);
+    await writeAndCrash(NEW, 2);
+    const refused = await run(join(old, 'holdfast-ledger'), ['--config', config], { env: cluster.env, check: false });
+    assert.match(refused.stdout + refused.stderr, /run a newer version/);
+    assert.ok(!existsSync(join(cluster.dataDir(1), 'REPAIRED')));
 });
 
 test('provider changes warn of what 0.21.0 wrote at level 15, the manual removes it, and new defaults wait for level 16', async (t) => {

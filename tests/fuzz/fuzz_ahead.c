@@ -4,7 +4,7 @@
  * before the first change, and never takes a changed frame before an intact one for the log's end.
  *
  * The input can also make blocks unreadable. A read then fails if such a block may hide a frame.
- * Other unreadable blocks change nothing in the result.
+ * Other unreadable blocks change nothing in the result. Each input is tried in every layout.
  */
 #include "ledger/store/ahead_file.h"
 #include "ledger/store/checksum.h"
@@ -27,10 +27,10 @@ enum {
 
 enum change { CHANGE_BYTES, CHANGE_AND_SEAL, CHANGE_TO_UNREADABLE, CHANGES };
 
-static const struct ahead_cursor start = {
+static struct ahead_cursor start = {
     .generation = UINT64_C(0x9e3779b97f4a7c15), .index = FIRST_INDEX - 1, .term = 1};
 
-/* The disk has these FILE_BYTES, and then zeros. */
+/* The disk has these FILE_BYTES, and then its fill. */
 static struct {
     const uint8_t *bytes;
     unsigned unreadable; /* One bit for each of the first blocks. */
@@ -50,7 +50,7 @@ WRAP(ssize_t, pread, int fd, void *out, size_t n, off_t offset)
             return -1;
         }
     }
-    memset(out, 0, n);
+    memset(out, AHEAD_FILL, n);
     if (at < FILE_BYTES)
         memcpy(out, disk.bytes + at, MIN(n, FILE_BYTES - at));
     return (ssize_t)n;
@@ -146,12 +146,12 @@ static void check_unreadable(const uint8_t *file, bool is_changed, unsigned fram
         FUZZ_HOLDS(disk.unreadable % (2 * last) != 0);
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
+static void try_input(struct fuzz_source s)
 {
-    struct fuzz_source s = {data, n};
-    size_t offsets[FRAMES_MAX + 1];
-    uint8_t *written = calloc(1, FILE_BYTES);
+    size_t offsets[FRAMES_MAX + 1] = {0};
+    uint8_t *written = malloc(FILE_BYTES);
     FUZZ_HOLDS(written);
+    memset(written, AHEAD_FILL, FILE_BYTES);
     const unsigned frames = write_frames(&s, written, offsets);
     uint8_t *file = fuzz_copy(written, FILE_BYTES);
     disk.unreadable = 0;
@@ -184,5 +184,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     log_page_close(&page);
     free(file);
     free(written);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
+{
+    for (start.layout = AHEAD_ZEROED; start.layout <= AHEAD_MASKED; start.layout++)
+        try_input((struct fuzz_source){data, n});
     return 0;
 }

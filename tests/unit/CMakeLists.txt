@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # These programs, and those of ledger/core, link no function that starts a thread (see nm -u).
 # So the thread sanitizer leaves them out.
-set(one_thread admin args atomic_file backup billed captured_edge certs chat_body checkpoint clock_guard
-    cluster_conf conf corrections courier crowd data_dir dead_reader disk_space divergence drift edge_config
+set(one_thread admin alert_shares args atomic_file backup billed captured_edge certs chat_body checkpoint clock_guard
+    cluster_conf conf corrections courier courier_turns crowd data_dir dead_reader disk_space divergence drift edge_config
     edge_errors estimate family findings forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
     outbound outline prices profile progress pump read_on redact refusal refusals scan sections sheet sse state_sweep stripe
@@ -47,10 +47,11 @@ hf_unit_test(load holdfast_load)
 hf_unit_test(mailbox holdfast_ports)
 hf_unit_test(intake holdfast_node)
 hf_unit_test(crowd holdfast_node)
+hf_unit_test(env_meta holdfast_store)
 hf_unit_test(log_ahead holdfast_store)
 target_link_options(test_log_ahead PRIVATE
     -Wl,--wrap=pwrite,--wrap=fdatasync,--wrap=rename,--wrap=mdb_txn_commit,--wrap=ahead_frames_get
-    -Wl,--wrap=pread,--wrap=closedir)
+    -Wl,--wrap=pread,--wrap=closedir,--wrap=fsync)
 hf_unit_test(log_store holdfast_store)
 target_link_options(test_log_store PRIVATE -Wl,--wrap=rename)
 hf_unit_test(ctl holdfast_ctl)
@@ -142,6 +143,7 @@ hf_unit_test(targets holdfast_edge)
 hf_unit_test(courier holdfast_edge)
 hf_unit_test(outbound holdfast_edge)
 hf_unit_test(courier_outage hf_edge_rig)
+hf_unit_test(courier_turns holdfast_edge)
 hf_unit_test(journal holdfast_edge)
 hf_unit_test(edge_name holdfast_edge)
 hf_unit_test(dead_reader holdfast_store)
@@ -168,5 +170,6 @@ hf_unit_test(node holdfast_node)
 hf_unit_test(state_sweep holdfast_store)
 hf_unit_test(health holdfast_node)
 hf_unit_test(troubles holdfast_attention)
+hf_unit_test(alert_shares holdfast_attention)
 hf_unit_test(lost_edges holdfast_attention)
 hf_unit_test(turn_table holdfast_attention)

@@ -6,9 +6,12 @@
  * as flushed or as last written. LMDB's commits count as atomic; powercut.test.mjs tears them.
  */
 #include "ledger/store/ahead_file.h"
+#include "ledger/store/checksum.h"
 #include "ledger/store/entry_codec.h"
 #include "ledger/store/env.h"
 #include "ledger/store/log_thread.h"
+#include "proto/base/bytes.h"
+#include "proto/level.h"
 #include "tests/unit/store_tmp.h"
 
 #include <dirent.h>
@@ -44,6 +47,7 @@ struct model {
 };
 
 static struct store_why why;
+static uint32_t level; /* It chooses the format. */
 static struct {
     struct log_store *log;
     struct model acknowledged, wanted; /* before and after the append under way */
@@ -52,6 +56,7 @@ static struct {
     uint8_t flushed[AHEAD_FILE_BYTES];
     bool cuts_power; /* before and after each write */
     bool skips_flush;
+    bool has_zero_payloads;
     bool dies_in_commit;
     int write_errno, flush_errno, commit_errno;
     unsigned writes, flushes, commits, cuts;
@@ -101,7 +106,7 @@ static void copy_log(const char *from, const char *to)
 static struct log_entry entry_of(uint64_t index, uint64_t term, uint8_t data[PAYLOAD_MAX])
 {
     const uint32_t len = (uint32_t)(index * 997 % PAYLOAD_MAX);
-    memset(data, (int)(index * 7 + term), len);
+    memset(data, rig.has_zero_payloads ? 0 : (int)(index * 7 + term), len);
     return (struct log_entry){.index = index,
                               .term = term,
                               .data = data,
@@ -251,6 +256,7 @@ __typeof__(pread) __real_pread, __wrap_pread;
 __typeof__(closedir) __real_closedir, __wrap_closedir;
 __typeof__(pwrite) __real_pwrite, __wrap_pwrite;
 __typeof__(fdatasync) __real_fdatasync, __wrap_fdatasync;
+__typeof__(fsync) __real_fsync, __wrap_fsync;
 __typeof__(mdb_txn_commit) __real_mdb_txn_commit, __wrap_mdb_txn_commit;
 __typeof__(rename) __real_rename, __wrap_rename;
 __typeof__(ahead_frames_get) __real_ahead_frames_get, __wrap_ahead_frames_get;
@@ -301,6 +307,16 @@ int __wrap_fdatasync(int fd)
     return 0;
 }
 
+/* This flush follows the filling of the file. */
+int __wrap_fsync(int fd)
+{
+    if (!is_our_file(fd))
+        return __real_fsync(fd);
+    maybe_cut_power();
+    (void)load(FILE_PATH, rig.flushed, sizeof rig.flushed);
+    return 0;
+}
+
 int __wrap_mdb_txn_commit(MDB_txn *txn)
 {
     if (rig.dies_in_commit)
@@ -343,7 +359,7 @@ static void start(uint64_t segment_bytes, unsigned frames)
     store_tmp_remove(store_tmp_path("log"));
     memset(&rig, 0, sizeof rig);
     rig.log = open_log("log", LOG_STORE_WRITE, segment_bytes);
-    log_store_write_ahead(rig.log);
+    log_store_write_ahead(rig.log, level);
     for (unsigned i = 0; i <= frames; i++)
         append(1, 1);
 }
@@ -434,7 +450,7 @@ static void older_entries_are_prepended_to_a_log_with_unfolded_ones(void **state
     rig.log = older;
     append(4, 1);
     rig.log = open_log("log", LOG_STORE_WRITE, 0);
-    log_store_write_ahead(rig.log);
+    log_store_write_ahead(rig.log, level);
     append(1, 1);
     append(2, 2);
     assert_int_equal(log_store_unfolded(rig.log).first, 6);
@@ -511,7 +527,7 @@ static void a_power_cut_at_any_write_loses_and_revives_nothing(void **state)
         append(2, term);
         log_store_close(rig.log);
         rig.log = open_log("log", LOG_STORE_WRITE, SMALL_SEGMENT);
-        log_store_write_ahead(rig.log);
+        log_store_write_ahead(rig.log, level);
     }
     assert_true(rig.cuts > 50);
 }
@@ -599,15 +615,16 @@ static void a_bad_frame_before_another_one_is_damage(void **state)
 
 static void a_flipped_bit_in_the_mark_or_its_key_is_damage(void **state)
 {
-    enum { KEY_BYTES = 5, RECORD_BYTES = KEY_BYTES + 16 };
+    enum { KEY_BYTES = 5 };
     (void)state;
+    const unsigned record_bytes = KEY_BYTES + (level >= PROTO_LEVEL_AHEAD_FILL ? 16 : 17);
     static uint8_t segment[1 << 20];
     start(0, 2);
     copy_log("log", "bad");
     const size_t size = load("log" SEGMENT_PATH, segment, sizeof segment);
     uint8_t *record = memmem(segment, size, "ahead", KEY_BYTES);
     assert_non_null(record);
-    for (unsigned i = 0; i < RECORD_BYTES; i++) {
+    for (unsigned i = 0; i < record_bytes; i++) {
         record[i] ^= 4;
         save("bad" SEGMENT_PATH, segment, size);
         assert_damaged("bad", "its mark");
@@ -631,7 +648,7 @@ static void a_missing_or_short_file_is_damage_only_after_a_crash(void **state)
         if (is_missing)
             assert_int_equal(unlink(store_tmp_path(FILE_PATH)), 0);
         rig.log = open_log("log", LOG_STORE_WRITE, 0);
-        log_store_write_ahead(rig.log);
+        log_store_write_ahead(rig.log, level);
         append(1, 1);
         assert_int_equal(log_store_unfolded(rig.log).first, rig.acknowledged.last);
         assert_int_equal(check_copy("log"), rig.acknowledged.last);
@@ -769,7 +786,7 @@ static void a_start_replaces_the_file_only_if_a_block_is_unreadable(void **state
         if (is_bad)
             rig.bad_inode = inode_of("old");
         rig.log = open_log("log", LOG_STORE_WRITE, 0);
-        log_store_write_ahead(rig.log);
+        log_store_write_ahead(rig.log, level);
         assert_int_equal(inode_of(FILE_PATH) != inode_of("old"), is_bad);
         rig.cuts_power = true;
         maybe_cut_power();
@@ -777,6 +794,165 @@ static void a_start_replaces_the_file_only_if_a_block_is_unreadable(void **state
         rig.cuts_power = false;
         assert_int_equal(check_copy("log"), rig.acknowledged.last);
     }
+}
+
+/* ---- zeros ---- */
+
+static void erase(const char *name, size_t from, size_t to)
+{
+    static const uint8_t zeros[AHEAD_FILE_BYTES];
+    const int fd = open(store_tmp_path(name), O_WRONLY);
+    assert_int_equal(__real_pwrite(fd, zeros, to - from, (off_t)from), to - from);
+    (void)close(fd);
+}
+
+static void crash_and_erase(size_t from, size_t to)
+{
+    copy_log("log", "bad");
+    erase("bad/" AHEAD_NAME, from, to);
+}
+
+static void F117_a_file_that_is_zeroed_from_any_frame_on_is_damage(void **state)
+{
+    (void)state;
+    static const struct {
+        size_t block;
+        uint64_t sound_last;
+    } frames[] = {{0, 13}, {1, 14}, {3, 17}};
+    start_with_long_frame();
+    for (size_t i = 0; i < sizeof frames / sizeof *frames; i++) {
+        const size_t from = frames[i].block * AHEAD_BLOCK;
+        const size_t ends[] = {from + AHEAD_FRAME_HEAD, (size_t)4 * AHEAD_BLOCK, AHEAD_FILE_BYTES};
+        for (size_t k = 0; k < sizeof ends / sizeof *ends; k++) {
+            crash_and_erase(from, ends[k]);
+            assert_damaged("bad", "overwritten with zeros");
+            assert_int_equal(salvaged_last("bad"), frames[i].sound_last);
+        }
+    }
+    crash_and_erase((size_t)6 * AHEAD_BLOCK, AHEAD_FILE_BYTES);
+    assert_int_equal(check_copy("bad"), 18);
+}
+
+static void F117_zeros_within_the_last_frame_are_damage_in_format_2(void **state)
+{
+    (void)state;
+    start(0, 1);
+    assert_int_equal(log_store_fold(rig.log, &why), 0);
+    append(3, 1); /* This frame has two blocks. Its payloads alone have 5,964 bytes. */
+    for (size_t from = 0; from < 5900; from += 500) {
+        crash_and_erase(from, from + (size_t)2 * AHEAD_ZERO_RUN);
+        assert_damaged("bad", "overwritten with zeros");
+    }
+}
+
+/* Each generation leaves zero payloads where the next one has its heads. */
+static void F117_payloads_of_zeros_raise_no_alarm_after_a_power_cut(void **state)
+{
+    (void)state;
+    start(0, 0);
+    rig.has_zero_payloads = true; /* The payload of entry 1 must be written again. */
+    assert_int_equal(try_append(1, 1, 2), 0);
+    rig.cuts_power = true;
+    for (unsigned round = 0; round < 3; round++) {
+        append(BATCH_MAX, 2);
+        assert_int_equal(log_store_fold(rig.log, &why), 0);
+        append(1, 2);
+        append(1, 2);
+    }
+    rig.cuts_power = false;
+    crash_and_erase(AHEAD_BLOCK, AHEAD_FILE_BYTES);
+    assert_damaged("bad", "overwritten with zeros");
+}
+
+static void F117_a_file_that_is_zeroed_after_a_clean_stop_is_filled_again(void **state)
+{
+    (void)state;
+    start(0, 2);
+    log_store_close(rig.log);
+    erase(FILE_PATH, 0, AHEAD_FILE_BYTES);
+    memset(rig.flushed, 0, sizeof rig.flushed);
+    rig.cuts_power = true;
+    rig.log = open_log("log", LOG_STORE_WRITE, 0);
+    log_store_write_ahead(rig.log, level);
+    append(1, 1);
+    append(3, 1);
+}
+
+/* Calls `edit` with the newest segment's mark in the closed log `name`, and stores the result. */
+static void edit_mark(const char *name, void (*edit)(uint8_t *mark, size_t *size))
+{
+    char dir[PATH_MAX];
+    uint8_t bytes[32];
+    MDB_env *env;
+    MDB_txn *txn;
+    MDB_dbi names;
+    MDB_val key = {5, (void *)"ahead"}, mark;
+    (void)snprintf(dir, sizeof dir, "%s/%s/00000000000000000001", store_tmp_root, name);
+    assert_int_equal(env_open(&env, dir, ENV_WRITE, 1 << 26, 3, &why), 0);
+    assert_int_equal(mdb_txn_begin(env, NULL, 0, &txn), 0);
+    assert_int_equal(mdb_dbi_open(txn, NULL, 0, &names), 0);
+    assert_int_equal(mdb_get(txn, names, &key, &mark), 0);
+    mark.mv_data = memcpy(bytes, mark.mv_data, mark.mv_size);
+    edit(bytes, &mark.mv_size);
+    const size_t sum_at = mark.mv_size - 4;
+    base_put_le(bytes + sum_at, record_checksum(key.mv_data, key.mv_size, bytes, sum_at), 4);
+    assert_int_equal(mdb_put(txn, names, &key, &mark, 0), 0);
+    assert_int_equal(mdb_txn_commit(txn), 0);
+    env_close(env);
+}
+
+static void drop_fill(uint8_t *mark, size_t *size)
+{
+    assert_int_equal(base_get_le(mark, 4), 1);
+    *size = 16;
+}
+
+static void raise_format(uint8_t *mark, size_t *size)
+{
+    assert_int_equal(base_get_le(mark, 4), 2);
+    assert_int_equal(*size, 16);
+    mark[0]++;
+}
+
+static void F117_the_zeros_after_the_frames_of_an_older_release_are_no_damage(void **state)
+{
+    (void)state;
+    start(0, 0);
+    log_store_write_ahead(rig.log, PROTO_LEVEL_WRITE_AHEAD);
+    append(1, 1);
+    crash_and_erase(AHEAD_BLOCK, AHEAD_FILE_BYTES);
+    edit_mark("bad", drop_fill);
+    assert_int_equal(check_copy("bad"), 2);
+    log_store_close(open_log("bad", LOG_STORE_WRITE, 0));
+    assert_int_equal(check_copy("bad"), 2);
+}
+
+/* Format 1 leaves zeros in the file, which format 2 would take for damage. */
+static void F117_a_power_cut_at_any_point_of_the_change_of_format_loses_nothing(void **state)
+{
+    (void)state;
+    struct log_store *newer;
+    for (unsigned folds_first = 0; folds_first < 2; folds_first++) {
+        start(0, 0);
+        log_store_write_ahead(rig.log, PROTO_LEVEL_WRITE_AHEAD);
+        rig.has_zero_payloads = true;
+        assert_int_equal(try_append(1, 1, 2), 0);
+        for (unsigned i = 0; i < 3; i++)
+            append(1, 2);
+        rig.random = folds_first;
+        rig.cuts_power = true;
+        log_store_write_ahead(rig.log, PROTO_LEVEL_AHEAD_FILL);
+        if (folds_first)
+            assert_int_equal(log_store_fold(rig.log, &why), 0);
+        append(1, 2);
+        append(3, 2);
+        rig.cuts_power = false;
+        assert_true(rig.cuts >= 7);
+    }
+    copy_log("log", "bad");
+    edit_mark("bad", raise_format);
+    assert_int_equal(log_store_open(&newer, store_tmp_path("bad"), LOG_STORE_COPY, NULL, &why),
+                     -ENOTSUP);
 }
 
 /* ---- readers beside the writer ---- */
@@ -848,7 +1024,7 @@ static void a_reader_that_the_writer_overtakes_finds_no_gap_and_no_damage(void *
 static bool dies_in_fold(struct log_store *log)
 {
     rig.log = log;
-    log_store_write_ahead(log);
+    log_store_write_ahead(log, level);
     if (try_append(2, 2, 1) != 0)
         return false;
     rig.dies_in_commit = true;
@@ -922,10 +1098,28 @@ int main(void)
         TEST(an_unreadable_block_is_damage_only_if_it_may_hide_a_frame),
         TEST(an_unreadable_block_does_not_make_a_bad_frame_look_torn),
         TEST(a_start_replaces_the_file_only_if_a_block_is_unreadable),
+        TEST(F117_a_file_that_is_zeroed_from_any_frame_on_is_damage),
+        TEST(F117_zeros_within_the_last_frame_are_damage_in_format_2),
+        TEST(F117_payloads_of_zeros_raise_no_alarm_after_a_power_cut),
+        TEST(F117_a_file_that_is_zeroed_after_a_clean_stop_is_filled_again),
+        TEST(F117_the_zeros_after_the_frames_of_an_older_release_are_no_damage),
+        TEST(F117_a_power_cut_at_any_point_of_the_change_of_format_loses_nothing),
         TEST(a_segment_that_grows_while_it_is_opened_is_not_cut_short),
         TEST(a_segment_that_a_new_leader_replaces_is_no_gap),
         TEST(a_reader_that_the_writer_overtakes_finds_no_gap_and_no_damage),
         TEST(a_node_that_is_killed_in_a_fold_restarts_beside_a_reader),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    const struct CMUnitTest of_format_1[] = {
+        TEST(a_commit_is_one_write_and_one_flush_until_the_file_is_full),
+        TEST(any_sectors_of_the_last_write_may_be_lost),
+        TEST(a_flipped_bit_in_the_mark_or_its_key_is_damage),
+        TEST(old_frames_and_payloads_that_resemble_frames_are_ignored),
+        TEST(F117_a_file_that_is_zeroed_from_any_frame_on_is_damage),
+        TEST(F117_payloads_of_zeros_raise_no_alarm_after_a_power_cut),
+        TEST(F117_a_file_that_is_zeroed_after_a_clean_stop_is_filled_again),
+    };
+    level = PROTO_LEVEL_WRITE_AHEAD;
+    const int failed = cmocka_run_group_tests_name("format 1", of_format_1, NULL, NULL);
+    level = PROTO_LEVEL_AHEAD_FILL;
+    return failed + cmocka_run_group_tests_name("format 2", tests, NULL, NULL);
 }

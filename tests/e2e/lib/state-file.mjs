@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes the records in a node's state/data.mdb in place, as a bad disk does.
-import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
 const PAGE_HEAD = 16, NODE_HEAD = 8, SUM_BYTES = 4;
 const BRANCH_PAGE = 1, BIG_VALUE = 1, NO_PAGE = 2n ** 64n - 1n;
 /** Offsets in LMDB's two first pages, and in its description of a table. */
 const PAGE_SIZE_AT = 40, MAIN_TABLE_AT = 88, TRANSACTION_AT = 144, ROOT_AT = 40;
+const GENERATION_AT = 4; // in the record "ahead" of a segment
 
 /** Yields { key, value } for each record of a table. Both are views of `file`. */
 function* recordsOf(file, table) {
@@ -33,9 +34,13 @@ function* recordsOf(file, table) {
     }
 }
 
-function summedRecords(file) {
+function newestMeta(file) {
     const [first, second] = [file, file.subarray(file.readUInt32LE(PAGE_SIZE_AT))];
-    const newest = first.readBigUInt64LE(TRANSACTION_AT) > second.readBigUInt64LE(TRANSACTION_AT) ? first : second;
+    return first.readBigUInt64LE(TRANSACTION_AT) > second.readBigUInt64LE(TRANSACTION_AT) ? first : second;
+}
+
+function summedRecords(file) {
+    const newest = newestMeta(file);
     const tables = [...recordsOf(file, newest.subarray(MAIN_TABLE_AT))].filter(({ key }) => key.toString().startsWith('summed'));
     return tables.flatMap(({ value }) => [...recordsOf(file, value)]);
 }
@@ -68,6 +73,14 @@ export function editStoreFile(path, edit) {
 
 /** Does the same with all records of the state that have a checksum. */
 export const editRecords = (dataDir, edit) => editStoreFile(join(dataDir, 'state/data.mdb'), (file) => edit(summedRecords(file)));
+
+/** Sets a high bit in the transaction number of the older meta page, so that LMDB would open that one. */
+export function flipOlderTransaction(path) {
+    editStoreFile(path, (file) => {
+        const older = newestMeta(file) === file ? file.readUInt32LE(PAGE_SIZE_AT) : 0;
+        file[older + TRANSACTION_AT + 5] ^= 1;
+    });
+}
 
 /** Zeroes each page of an LMDB file that has this text. */
 export function zeroPagesWith(path, text) {
@@ -112,4 +125,14 @@ export function replaceInState(dataDir, from, to, { forge = false } = {}) {
             }
         }
     });
+}
+
+/** Returns the format of the write-ahead file, as the newest segment of this log states it. 0: the file has no current frames. */
+export function aheadFormat(log) {
+    const file = readFileSync(join(log, readdirSync(log).filter((name) => /^\d+$/.test(name)).sort().at(-1), 'data.mdb'));
+    const mark = [...recordsOf(file, newestMeta(file).subarray(MAIN_TABLE_AT))].find(({ key }) => key.toString() === 'ahead');
+    if (!mark || mark.value.readBigUInt64LE(GENERATION_AT) === 0n) {
+        return 0;
+    }
+    return mark.value.readUInt32LE(0);
 }
