@@ -53,9 +53,11 @@ static void check_parts(struct job *j, const struct edge_text *first)
     j->marks = (struct edge_marks){.e = j->marks.e, .room = j->marks.room};
     for (t = first, at = 0; t != NULL; at += t->text.n, t = edge_text_next(t)) {
         const struct edge_span part = {at, at + t->text.n};
+        whole.item = t->item; /* A refusal names the part. */
         if (j->scans)
             edge_marks_scan(&j->marks, j->g, &whole, part, part);
     }
+    whole.item = first->item;
     if (first->next > 0 && j->scans)
         edge_marks_scan_rest(&j->marks, j->g, &whole);
     for (t = first, at = 0; t != NULL; at += t->text.n, t = edge_text_next(t))

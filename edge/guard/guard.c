@@ -42,6 +42,16 @@ void edge_guard_summary(const struct edge_guard *g, char out[EDGE_GUARD_SUMMARY]
     }
 }
 
+/* A client's user may not know that a request has these parts, so a refusal says what they are. */
+static const char *remark_on(const struct edge_text *t)
+{
+    if (t != NULL && t->place == PROTO_PLACE_system)
+        return " (a system prompt)";
+    if (t != NULL && t->place == PROTO_PLACE_tools)
+        return " (a tool definition or output setting)";
+    return "";
+}
+
 bool edge_guard_note(struct edge_guard *g, struct edge_verdict v, const char *what,
                      const struct edge_text *t)
 {
@@ -56,8 +66,9 @@ bool edge_guard_note(struct edge_guard *g, struct edge_verdict v, const char *wh
     else if (t != NULL && !answer)
         snprintf(where, sizeof where, " in %.40s", t->top);
     edge_error_set(&g->error, 400, "guardrail_blocked", "guardrail_blocked",
-                   "The guardrail '%s' blocked the %s. Its rule '%s' found: %s%s.", v.rail->name,
-                   answer ? "answer" : "request", proto_detector_name(v.detector), what, where);
+                   "The guardrail '%s' blocked the %s. Its rule '%s' found: %s%s%s.", v.rail->name,
+                   answer ? "answer" : "request", proto_detector_name(v.detector), what, where,
+                   remark_on(t));
     g->error.ceiling = EDGE_CEILING_guardrail;
     g->error.no_retry = true;
     g->error.cause =

@@ -28,11 +28,20 @@ static enum proto_detector detector_of(enum edge_scan_kind kind)
     }
 }
 
+static bool checks_whole_request(const struct edge_guardrail *rail, enum proto_detector detector)
+{
+    if (detector == PROTO_DETECTOR_secrets)
+        return rail->whole_request >= PROTO_WHOLE_secrets;
+    return detector == PROTO_DETECTOR_pii && rail->whole_request >= PROTO_WHOLE_secrets_and_pii;
+}
+
 enum proto_action edge_guardrail_action(const struct edge_guardrail *rail,
                                         enum proto_detector detector, enum proto_place place)
 {
     const uint32_t request = ~(1u << PROTO_PLACE_output);
     uint32_t where = rail->where;
+    if (checks_whole_request(rail, detector))
+        where |= request;
     /* A restored value comes back in the next turn, and the client may put it anywhere. */
     if (rail->action[detector] == PROTO_ACTION_redact && (where & request) != 0)
         where |= request;
@@ -201,6 +210,13 @@ static void add_moderator(struct edge_policy *p, struct edge_guardrail *rail)
         p->moderates_answers = *action;
 }
 
+static enum proto_whole_request whole_request_of(const struct proto_guardrail_row *row)
+{
+    if (row->whole_request == 0)
+        return proto_whole_request_implied(row->where, row->pii);
+    return row->whole_request;
+}
+
 static bool add_rail(struct edge_policy *p, const struct proto_uuid *org,
                      const struct proto_guardrail_row *row, const struct edge_guard_config *config)
 {
@@ -208,6 +224,7 @@ static bool add_rail(struct edge_policy *p, const struct proto_uuid *org,
 #define X(name) row->name,
     *rail = (struct edge_guardrail){.action = {PROTO_DETECTORS(X)},
                                     .where = row->where,
+                                    .whole_request = whole_request_of(row),
                                     .kinds = UINT32_MAX,
                                     .bare_phones = row->bare_phones,
                                     .spare_examples = row->spare_examples,
@@ -240,8 +257,12 @@ static void find_id(struct edge_policy *p, const struct proto_rules_row *rules)
     for (uint32_t i = 0; i < rules->guardrails.n; i++) {
         const struct proto_guardrail_row *row = &rules->guardrails.e[i];
 #define X(name) row->name,
-        const uint32_t settings[] = {PROTO_DETECTORS(X) row->where, row->pii_kinds,
-                                     row->bare_phones, row->spare_examples, row->word_list.n};
+        const uint32_t settings[] = {PROTO_DETECTORS(X) row->where,
+                                     whole_request_of(row),
+                                     row->pii_kinds,
+                                     row->bare_phones,
+                                     row->spare_examples,
+                                     row->word_list.n};
 #undef X
         proto_sha256_add(&h, settings, sizeof settings);
         if (row->word_list.n > 0)

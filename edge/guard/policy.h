@@ -21,6 +21,7 @@ struct edge_guardrail {
     char name[PROTO_NAME_MAX + 1];
     uint8_t action[PROTO_DETECTOR_COUNT];
     uint32_t where;
+    enum proto_whole_request whole_request;
     uint32_t kinds; /* EDGE_SCAN_BITs: all but the kinds of personal data that it leaves out */
     bool bare_phones, spare_examples;
     struct edge_scan_list *words; /* NULL: none */

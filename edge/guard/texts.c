@@ -27,7 +27,7 @@ enum {
     SPOKEN = 1 << 19,      /* it is in a message with a role */
     TOP = 1 << 20,         /* it is a member of the document itself */
     ID = 1 << 21,          /* a string that is no text, if it has the shape of an id */
-    SERVER = 1 << 22,      /* it describes an MCP server */
+    SERVER = 1 << 22,      /* It describes a service that the provider calls. */
     SPELLING = 1 << 23,    /* it lists the tokens of an answer */
     ANSWER = 1 << 24,
     STRING = 1 << 25,
@@ -59,6 +59,7 @@ struct rule {
 #define OWN(text, what) RULE(text, .unless = ANSWER, .traits = DATA | (what)) /* a user's data */
 #define RESULT(text) RULE(text, .unless = ANSWER, .traits = CONTENT, .place = PROTO_PLACE_tool_result)
 #define IS(text, what) RULE(text, .traits = (what))
+#define SERVICE(text) RULE(text, .unless = SPOKEN | CONTENT | ANSWER, .traits = SERVER)
 #define ACCESS(text) RULE(text, .when = SERVER, .traits = SKIP)
 #define THINKING(text) RULE(text, .when = EDGE_TEXT_MODELS, .traits = EDGE_TEXT_FIXED)
 #define ATTACHMENT(text) RULE(text, .unless = ATTACHED, .traits = ATTACHED | EDGE_TEXT_ATTACHMENT)
@@ -112,14 +113,18 @@ static const struct rule by_member[] = {
     OWN("metadata", 0), OWN("input_examples", 0), OWN("attributes", 0), OWN("env", 0),
     OWN("json", 0), OWN("structuredContent", 0), OWN("structured_content", 0),
     OWN("chat_template_kwargs", 0), OWN("filters", 0), OWN("configs", 0), OWN("customConfigs", 0),
+    OWN("custom_configs", 0),
     RULE("error", .when = EDGE_TEXT_TOOL, .unless = ANSWER, .traits = DATA),
     IS("partial_json", EDGE_TEXT_TOOL | EDGE_TEXT_JSON),
     RULE("audio", .when = EDGE_TEXT_MODELS, .traits = ATTACHED),
     THINKING("reasoning_details"), THINKING("thinking_blocks"),
     RULE("data", .when = EDGE_TEXT_FIXED | STRING, .traits = ID),
-    /* The provider needs them to reach the client's MCP server. */
-    RULE("mcp_servers", .when = TOP, .traits = SERVER), ACCESS("url"), ACCESS("server_url"),
-    ACCESS("headers"), ACCESS("authorization"), ACCESS("authorization_token"),
+    /* The provider needs them to reach the client's MCP server, or another service of a tool. */
+    SERVICE("mcp_servers"), SERVICE("mcpServers"), SERVICE("domain_secrets"),
+    SERVICE("exaAiSearch"), SERVICE("exa_ai_search"),
+    SERVICE("parallelAiSearch"), SERVICE("parallel_ai_search"),
+    ACCESS("url"), ACCESS("server_url"), ACCESS("headers"), ACCESS("authorization"),
+    ACCESS("authorization_token"), ACCESS("apiKey"), ACCESS("api_key"), ACCESS("value"),
     /* Gemini's API. Its requests have two spellings. */
     RULE("parts", .when = ANSWER, .traits = PART), ECHO("usageMetadata"), ECHO("safetyRatings"),
     RULE("finishReason", .when = ANSWER | STRING, .traits = EDGE_TEXT_END | SKIP),
@@ -183,7 +188,7 @@ static const struct rule by_whole_type[] = {
     RESULT("tool_result"), RESULT("mcp_tool_result"), RESULT("function_call_output"),
     RESULT("custom_tool_call_output"),
     RULE("encrypted_content", .unless = ANSWER, .traits = SEALED),
-    RULE("mcp", .unless = SPOKEN | ANSWER, .traits = SERVER),
+    SERVICE("mcp"), SERVICE("mcp_server"),
     ATTACHMENT("image_url"), ATTACHMENT("image"), ATTACHMENT("input_image"),
     ATTACHMENT("input_audio"), ATTACHMENT("audio_url"), ATTACHMENT("video_url"),
     ATTACHMENT("file"), ATTACHMENT("input_file"), ATTACHMENT("container_upload"),
@@ -398,6 +403,8 @@ static void read_object(yyjson_val *object, uint32_t depth, struct edge_text *t)
         t->traits |= SPOKEN;
         apply_first(by_role, edge_json_str(role), t);
         return; /* a provider may ignore the type of a message */
+    } else if (strcmp(t->member, "tools") == 0) {
+        t->traits &= ~(uint32_t)SPOKEN; /* A message's tools are no parts of what it says. */
     }
     const struct proto_str type = edge_json_str(yyjson_obj_get(object, "type"));
     if (type.n == 0 || proto_str_eq(type, proto_str_of("text")))

@@ -130,6 +130,7 @@ struct search {
     const struct scan_format *found_format;
     uint32_t found_start, found_end; /* of the last secret */
     unsigned manifests_done;
+    uint32_t nonce; /* See is_nonce. 0: not looked for yet; text.size: there is none */
 };
 
 static inline bool is_token_byte(uint8_t c)
@@ -259,6 +260,18 @@ static uint32_t infix_start(struct scan_text text, uint32_t mark)
     return scan_after_escape(text, start);
 }
 
+/* Claude Code marks a section of its prompt with a random `key`, and repeats that in the text. */
+static bool is_nonce(struct search *s, uint32_t start, uint32_t end)
+{
+    static const char tag[] = "<forwarded_user_turns key=\"";
+    if (s->nonce == 0) {
+        const uint8_t *found = memmem(s->text.bytes, s->text.size, tag, strlen(tag));
+        s->nonce = found ? (uint32_t)((size_t)(found - s->text.bytes) + strlen(tag)) : s->text.size;
+    }
+    return scan_at(s->text, s->nonce + (end - start)) == '"' &&
+           memcmp(s->text.bytes + s->nonce, s->text.bytes + start, end - start) == 0;
+}
+
 static void judge(struct search *s, const struct scan_format *format, uint32_t mark,
                   const size_t *ranges)
 {
@@ -269,6 +282,8 @@ static void judge(struct search *s, const struct scan_format *format, uint32_t m
            scan_at(s->text, end) <= ' ';
     if (start >= end || !is_real(format->sort, s->text, start, end) ||
         (!format->name && names_no_secret(s->text, mark, (uint32_t)ranges[0])))
+        return;
+    if (!format->name && is_nonce(s, start, end))
         return;
     if (format->sort == SCAN_PREFIX || format->sort == SCAN_BLOCK)
         start = mark;

@@ -157,6 +157,7 @@ test('F85_an_org_as_a_file', async (t) => {
             guardrail_bindings: bound.map((guardrail, i) => ({ ...[whole, web][i], guardrail })),
         });
         const pii = { pii: 'block', words: 'block', word_list: 'heron', always: true }, words = { words: 'block', word_list: 'kestrel', always: true };
+        const narrow = { secrets: 'block', whole_request: 'secrets' };
         const now = async () => {
             const file = await org.ctl('export');
             return [...permissions(file), { what: 'rpm', most: Math.min(...file.budgets.map(({ rpm }) => rpm)) }];
@@ -173,6 +174,7 @@ test('F85_an_org_as_a_file', async (t) => {
             ['rules', rails(pii, words, 'a', 'b'), rails(words, pii, 'a', 'b')],
             ['bindings', rails(pii, words, 'a', 'b'), rails(pii, words, 'b', 'a')],
             ['inherited', rails({ pii: 'block' }, { secrets: 'block' }, 'a'), rails({ pii: 'block' }, { secrets: 'block' }, 'b', 'a')],
+            ['places', rails({ pii: 'block' }, narrow, 'a'), rails({ pii: 'block' }, narrow, 'b', 'a')],
         ]) {
             await org.apply(0, { ...empty, ...from }, '--prune');
             seen = [await now()];
@@ -419,7 +421,7 @@ test('an_org_file_loses_nothing_silently', async (t) => {
         const older = { send: (path, body) => (body && isRefused(JSON.parse(body)) ? refusal : org.api.send(path, body)) };
         const file = { version: 2, budgets: [{ scope: 'org', limit: 4 }, { scope: 'org', models: ['small'], limit: 2 }] };
         const { stderr } = await org.apply(0, file, '--url', await watch(t, older, () => true));
-        assert.match(stderr, /could not count.*Upgrade the edge, then run 'budget put --budget 2 --count-spent'/);
+        assert.match(stderr, /could not count.*Upgrade the edge, then run 'budget put --budget "#2" --count-spent'/);
         assert.deepEqual((await org.budgets()).map((row) => [row.spent_nanos, row.models]), [[cost, []], [0, ['small']]]);
     });
 

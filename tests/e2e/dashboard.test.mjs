@@ -204,6 +204,14 @@ test('F46_fine_options_and_system_prompts_are_set_by_forms', async () => {
     const { where, pii_kinds, restore, moderator, ...fine } = await acme.ctl('guardrail', 'show', '--name', 'fine');
     assert.deepEqual([fine.spare_examples, fine.moderate_answers, fine.moderation], [true, true, 'redact']);
     assert.deepEqual([where, pii_kinds.length, restore, moderator], [['user', 'tool_result'], 7, 'none', 'llama']);
+    const quiet = await acme.ctl('guardrail', 'show', '--name', 'quiet');
+    assert.deepEqual([quiet.whole_request, fine.whole_request], ['secrets_and_pii', 'secrets_and_pii']);
+    await act('Edit fine', {}, async () => {
+        await dialog.getByText('More options').click();
+        await dialog.getByLabel('Responses', { exact: true }).check();
+        await dialog.getByLabel('Also search the whole request for').selectOption('Nothing');
+    });
+    assert.equal((await acme.ctl('guardrail', 'show', '--name', 'fine')).whole_request, 'none');
 
     await acme.ctl('prompt', 'put', '--scope', 'org', '--text', 'Be kind.');
     await act('New prompt', { Prompt: 'Be brief.' }, async () => {

@@ -104,6 +104,7 @@ const NOUNS = {
             moderator: { value: 'presidio' },
             attachments: { value: 'block' },
             where: { value: ['user', 'tools'] },
+            whole_request: { value: 'secrets' },
             restore: { value: 'none' },
             always: { value: true },
         },

@@ -75,7 +75,7 @@ static void change_rules(struct run *r)
     static const char *const lists[] = {"blue heron", "kestrel", "hello, heron", "main, hello,"};
     struct proto_guardrail_row *row = &r->rules.guardrails.e[samples_random(&r->seed, 2)];
     uint8_t *const detectors[] = {&row->pii, &row->secrets, &row->words, &row->patterns};
-    const uint32_t what = samples_random(&r->seed, 12);
+    const uint32_t what = samples_random(&r->seed, 13);
     if (what < COUNT(detectors))
         *detectors[what] = ANY(actions);
     else if (what == 4)
@@ -92,6 +92,8 @@ static void change_rules(struct run *r)
         row->word_list = S(ANY(lists));
     else if (what == 10)
         r->rules.guardrails.n = 3 - r->rules.guardrails.n;
+    else if (what == 11)
+        row->whole_request = (uint8_t)samples_random(&r->seed, PROTO_WHOLE_secrets_and_pii + 1);
     else
         r->rules.prompt = S(r->rules.prompt.n > 0 ? "" : "Be brief.");
 }

@@ -344,6 +344,24 @@ static void F25_every_mark_of_every_format_finds_a_secret(void **state)
     }
 }
 
+static void F117_the_nonce_of_claude_code_is_no_secret_but_a_key_beside_it_is(void **state)
+{
+    static const struct edge_scan_query query = {.kinds = EDGE_SCAN_BIT(EDGE_SCAN_SECRET)};
+    char nonce[SECRETS_TEXT_MAX] = "", key[SECRETS_TEXT_MAX] = "", text[SECRETS_TEXT_MAX];
+    uint64_t seed = 1;
+    (void)state;
+    (void)secrets_append(nonce, "<h32>", &seed);
+    (void)secrets_append(key, "<h32>", &seed);
+    const int size =
+        snprintf(text, sizeof text,
+                 "<forwarded_user_turns key=\"%.32s\">\n<forwarded_turn key=\"%.32s\">\n"
+                 "Use key=\"%.32s\" here.\n</forwarded_turn>\nThe tags have key=\"%.32s\".",
+                 nonce, nonce, key, nonce);
+    assert_int_equal(edge_scan(scanner, &query, text, (size_t)size, &found), 0);
+    assert_int_equal(found.count, 1);
+    assert_memory_equal(text + found.items->start, key, strlen(key));
+}
+
 /* Each line has several marks, and the escapes make the detectors read it twice. */
 static void F25_a_file_full_of_keys_is_not_too_much_work(void **state)
 {
@@ -523,6 +541,7 @@ int main(void)
         cmocka_unit_test(F25_text_in_tags_is_a_finding_whatever_it_says),
         cmocka_unit_test(F25_passwords_and_keys),
         cmocka_unit_test(F25_every_mark_of_every_format_finds_a_secret),
+        cmocka_unit_test(F117_the_nonce_of_claude_code_is_no_secret_but_a_key_beside_it_is),
         cmocka_unit_test(F25_a_file_full_of_keys_is_not_too_much_work),
         cmocka_unit_test(F25_base64_of_binary_data_is_not_too_much_work),
         cmocka_unit_test(F25_folding),

@@ -66,6 +66,10 @@ static void out_guardrail(struct ctl *c, const struct proto_command *cmd)
         return;
     const bool is_bound = yyjson_mut_get_uint(yyjson_mut_obj_get(c->out, "bound")) > 0;
     const char *next = notice_of_guardrail(&cmd->body.guardrail_put, c->out, is_bound);
+    if (cmd->body.guardrail_put.where == PROTO_USUAL_PLACES && !is_off(c->out, "secrets") &&
+        yyjson_mut_is_null(yyjson_mut_obj_get(c->out, "whole_request")))
+        next = "it still checks system prompts and tools for secrets: run 'holdfastctl cluster "
+               "upgrade', and repeat this command";
     if (next)
         out_text(c, c->out, "next", next);
 }

@@ -90,6 +90,7 @@ export function permissions(file) {
             ...MODELS.map((what) => ({ call, what, most: Number(applying(file.model_lists).every(({ models }) => models.includes(what))) })),
             ...['pii', 'secrets', 'injection', 'patterns', 'attachments'].map((what) => ({ call, what, most: loosest(rails.map((rail) => rail[what])) })),
             { call, what: 'kestrel', most: loosest(rails.filter((rail) => rail.word_list?.includes('kestrel')).map((rail) => rail.words)) },
+            { call, what: 'pii in a system prompt', most: loosest(rails.filter((rail) => !rail.where && !rail.whole_request).map((rail) => rail.pii)) },
         ];
     });
 }

@@ -180,6 +180,13 @@ int apply_check_names(struct apply *a);
 /* Adds the notices of the command that adds, changes or deletes the record. */
 void apply_add_notices(struct apply *a, const struct org_record *r, yyjson_mut_val *notes);
 
+/* ---- places.c ---- */
+
+/* Settles `whole_request` for the file's guardrails that omit it. They are matched already. */
+void apply_complete_places(struct apply *a);
+/* Takes `whole_request` out of a guardrail's request if the ledger would choose the same value. */
+void apply_trim_places(const struct org_record *guardrail, yyjson_mut_val *body);
+
 /* ---- interim.c, interim_guardrails.c ---- */
 
 /* Appends a mark to a list of models, which then means the same calls. `mark` may be NULL. */

@@ -30,6 +30,8 @@ yyjson_mut_val *org_file_entry(yyjson_mut_doc *doc, const struct org_record *r)
         yyjson_mut_val *v = yyjson_mut_obj_get(r->values, f->name);
         if (strcmp(f->name, "name") == 0)
             v = yyjson_mut_str(doc, r->unique_name);
+        if (yyjson_mut_is_null(v))
+            continue;
         /* A limit tells a reader little without its window. */
         if (strcmp(f->name, "window") == 0 || !yyjson_mut_equals(v, org_default(doc, r, f)))
             tree_put(doc, entry, f->name, v);

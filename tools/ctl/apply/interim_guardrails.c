@@ -17,12 +17,25 @@ static void take(struct apply *a, yyjson_mut_val *to, yyjson_mut_val *from, cons
     tree_put(a->doc, to, field, yyjson_mut_obj_get(from, field));
 }
 
+/* Returns where a value stands in a list of words, or NULL. One word may begin with another. */
+static const char *find_word(struct apply *a, const char *words, yyjson_mut_val *value)
+{
+    const char *word = org_show(a->doc, value);
+    while (*words != '\0') {
+        const size_t n = strcspn(words, " ");
+        if (n == strlen(word) && memcmp(words, word, n) == 0)
+            return words;
+        words += n + (words[n] == ' ');
+    }
+    return NULL;
+}
+
 /* `rising` lists the field's values, the strictest last. */
 static void take_stricter(struct apply *a, yyjson_mut_val *to, yyjson_mut_val *from,
                           const char *field, const char *rising)
 {
-    const char *own = strstr(rising, org_show(a->doc, yyjson_mut_obj_get(to, field)));
-    if (own && strstr(own, org_show(a->doc, yyjson_mut_obj_get(from, field))))
+    const char *own = find_word(a, rising, yyjson_mut_obj_get(to, field));
+    if (own && find_word(a, own, yyjson_mut_obj_get(from, field)))
         take(a, to, from, field);
 }
 
@@ -81,6 +94,7 @@ static yyjson_mut_val *with_rules(struct apply *a, const struct org_record *r,
 #undef X
     take_stricter(a, both, from, "restore", "all text none");
     take_items(a, both, from, "where");
+    take_stricter(a, both, from, "whole_request", "none secrets secrets_and_pii");
     return apply_try(a, r, both, &field) ? NULL : both;
 }
 

@@ -405,6 +405,7 @@ int apply_match(struct apply *a)
                 return rv;
         }
     complete_budgets(a);
+    apply_complete_places(a);
     count_org_defaults_last(a);
     find_leftovers(a);
     struct apply_change **end = &a->changes;

@@ -66,7 +66,7 @@ struct org_record {
     struct org_record *next_of_team; /* The next budget that has a team. */
     struct org_record
         *successor;         /* The file's budget that has this one's name, for another subject. */
-    bool has_twin;          /* Another record of the ledger has the same name. */
+    bool has_twin;          /* Another record of the ledger answers to this name. */
     bool is_replaced;       /* The file gives this budget's name to another subject. */
     bool is_unfinished;     /* An interrupted apply has left a mark in this budget's models. */
     bool is_leftover;       /* An interrupted apply has left this temporary guardrail. */
@@ -121,6 +121,8 @@ bool org_has_named_scope(const struct org_record *r);
 const char *org_whose(yyjson_mut_doc *doc, const struct org_record *r);
 /* Returns the words that identify a record, as `rate limit of team "research"`. */
 const char *org_title(yyjson_mut_doc *doc, const struct org_record *r);
+/* Returns whether a guardrail's `where` has the default value. */
+bool org_has_usual_places(yyjson_mut_val *guardrail);
 /* Returns the line of a field in a mapping of the file, or else a line of that mapping. */
 size_t org_line(yyjson_mut_val *entry, const char *field);
 

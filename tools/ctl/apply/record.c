@@ -4,6 +4,7 @@
 #include "tools/ctl/apply/org_file.h"
 
 #include "proto/budget.h"
+#include "proto/guardrail.h"
 #include "proto/money.h"
 #include "proto/text/plain.h"
 #include "proto/window.h"
@@ -141,6 +142,23 @@ size_t org_line(yyjson_mut_val *entry, const char *field)
     return yyjson_mut_is_obj(entry) ? tree_line(entry) : 1;
 }
 
+bool org_has_usual_places(yyjson_mut_val *guardrail)
+{
+    uint32_t where = 0;
+    for (unsigned place = 1; place <= PROTO_PLACE_LAST; place++)
+        if (tree_lists(yyjson_mut_obj_get(guardrail, "where"), proto_place_name(place)))
+            where |= 1u << place;
+    return where == PROTO_USUAL_PLACES;
+}
+
+/* Returns whether a guardrail's entry in a file has `where`, or would have it in an export. */
+static bool names_places(const struct org_record *guardrail)
+{
+    if (guardrail->entry)
+        return yyjson_mut_obj_get(guardrail->entry, "where") != NULL;
+    return !org_has_usual_places(guardrail->values);
+}
+
 yyjson_mut_val *org_default(yyjson_mut_doc *doc, const struct org_record *r,
                             const struct org_field *f)
 {
@@ -149,5 +167,7 @@ yyjson_mut_val *org_default(yyjson_mut_doc *doc, const struct org_record *r,
         return NULL;
     if (strcmp(f->name, "alert_at") == 0 && org_is(r->values, "subject", "*"))
         text = "100";
+    if (strcmp(f->name, "whole_request") == 0 && names_places(r))
+        text = "none";
     return admin_value(doc, org_field_type(r->kind, f), text);
 }

@@ -189,6 +189,8 @@ static struct request put_request(struct apply *a, const struct org_record *r,
         complete_budget(a, r, q.body);
     } else if (r->kind == ORG_RATE_LIMIT) {
         name_limit_models(a, r, q.body);
+    } else if (r->kind == ORG_GUARDRAIL) {
+        apply_trim_places(r, q.body);
     } else if (r->kind == ORG_BINDING) {
         rename_field(a, q.body, "guardrail", "name");
     } else if (r->kind == ORG_CHANNEL) {

@@ -73,6 +73,7 @@ static const struct org_field guardrail[] = {
     {"moderator", "", NULL},
     {"attachments", "off", NULL},
     {"where", "user,tool_result,output", NULL},
+    {"whole_request", "secrets_and_pii", NULL}, /* See places.c. */
     {"restore", "all", NULL},
     {"always", "no", NULL},
     {0},

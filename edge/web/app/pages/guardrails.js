@@ -24,13 +24,20 @@ const PII_KINDS = {
     ip: 'IP addresses', url: 'Web addresses',
 };
 const PLACES = { user: 'The conversation', tool_result: 'Tool results', output: 'Responses', system: 'System prompts', tools: 'Tool descriptions' };
+const WHOLE_REQUEST = { secrets_and_pii: 'Secrets and personal data', secrets: 'Secrets', none: 'Nothing' };
 const RESTORE = { all: 'In responses and tool calls', text: 'In responses, but not in tool calls', none: 'Nowhere' };
-const NEW = { pii_kinds: ['email', 'phone', 'card', 'ssn', 'iban', 'ip'], where: ['user', 'tool_result', 'output'], spare_examples: true };
+const NEW = {
+    pii_kinds: ['email', 'phone', 'card', 'ssn', 'iban', 'ip'], where: ['user', 'tool_result', 'output'], whole_request: 'secrets_and_pii',
+    spare_examples: true,
+};
 const WORDS_HINT = 'Separate them with commas, semicolons, tabs or line breaks. Quotes and bullets are also accepted.';
 const NOT_SPARED = 'It cannot ignore examples until the operator runs “holdfastctl cluster upgrade”.';
 
 const fineFields = (guardrail) => moreOptions(
     someOfField('where', 'Where to look', PLACES, guardrail.where),
+    guardrail.whole_request && choiceField('whole_request', 'Also search the whole request for', WHOLE_REQUEST, {
+        value: guardrail.whole_request, hint: 'This includes system prompts and tool descriptions, whatever is ticked above.',
+    }),
     onlyIf(({ pii }) => pii !== 'off',
         someOfField('pii_kinds', 'Kinds of personal data', PII_KINDS, guardrail.pii_kinds),
         checkField('bare_phones', 'Also find numbers that only look like phone numbers', guardrail.bare_phones)),
@@ -45,6 +52,17 @@ const checkChoice = (guardrail, { name, title, canHide }) => choiceField(name, t
     Object.entries(ACTIONS).filter(([action]) => canHide || action !== 'redact'), { value: guardrail[name] });
 
 const wordsOf = ({ word_count: count }) => `${count.toLocaleString('en-US')} ${count === 1 ? 'word or phrase' : 'words or phrases'}`;
+
+/**
+ * Returns the fields about places to send. The API takes `where` alone to mean those places and no others.
+ * @param {{where?: string[], whole_request?: string}} values @param {typeof values} changes
+ */
+function placesOf(values, { where, whole_request: changed }) {
+    if (!where) {
+        return { where, whole_request: changed };
+    }
+    return { where, whole_request: values.whole_request === 'none' ? undefined : values.whole_request };
+}
 
 /** A cluster below feature level 3 cannot spare examples. There the guardrail is made without that. */
 async function create({ spare_examples: spare = true, moderate_answers: answers, ...values }) {
@@ -79,7 +97,9 @@ const put = (guardrail, takenNames = []) => ask({
         fineFields(guardrail),
     ],
     submit: 'Save',
-    send: (values, changes) => guardrail.name ? post('guardrail/put', { name: guardrail.name, ...changes }) : create(values),
+    send: (values, changes) => (guardrail.name
+        ? post('guardrail/put', { name: guardrail.name, ...changes, ...placesOf(values, changes) })
+        : create({ ...values, ...placesOf(values, changes) })),
     done: (saved) => toast(savedMessage(guardrail, saved)),
 });
 
