@@ -70,6 +70,8 @@ static bool refuse_member(const struct edge_call *call, const char *name, struct
     if (strcmp(name, "conversation") == 0)
         edge_error_add(error, " Use POST /v1/responses with the earlier turns in 'input', or with "
                               "'previous_response_id'.");
+    if (strcmp(name, "previous_request_id") == 0)
+        edge_error_add(error, " Send the image of the earlier edit in 'images'.");
     return false;
 }
 

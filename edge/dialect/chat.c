@@ -4,6 +4,7 @@
 #include "edge/dialect/audio.h"
 #include "edge/dialect/data.h"
 #include "edge/dialect/openai.h"
+#include "edge/dialect/tools.h"
 #include "proto/text/each.h"
 
 /* Providers count at most 32 tokens a second. One for 16 characters of base64 is more than twice
@@ -59,6 +60,34 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
            check_data(call, part, error);
 }
 
+/* `owner` is the body, or a message that adds tools, as Kimi's can. */
+static bool read_tools(struct edge_call *call, yyjson_val *owner, struct edge_error *error)
+{
+    yyjson_val *tools = yyjson_obj_get(owner, "tools");
+    if (!edge_json_given(tools))
+        return true;
+    if (!edge_tools_check_list(call, tools, "tools", error))
+        return false;
+    JSON_EACH_ITEM (tool, tools) {
+        if (edge_tool_is_function(tool) || edge_json_is(tool, "custom"))
+            continue;
+        if (!edge_tool_check_own(call, tool, error))
+            return false;
+        edge_parts_unbounded_tool(&call->parts, edge_tool_type(tool));
+    }
+    call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
+    return true;
+}
+
+/* `functions` is the older form of `tools`. */
+static bool read_functions(struct edge_call *call, struct edge_error *error)
+{
+    yyjson_val *functions = yyjson_obj_get(call->root, "functions");
+    if (edge_json_given(functions) && !edge_json_given(yyjson_obj_get(call->root, "tools")))
+        call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
+    return edge_tools_check_list(call, functions, "functions", error);
+}
+
 /* Its content is a string, a list of parts, or one part without a list, which some providers accept. */
 static bool read_message(struct edge_call *call, yyjson_val *message, struct edge_error *error)
 {
@@ -68,21 +97,8 @@ static bool read_message(struct edge_call *call, yyjson_val *message, struct edg
                                      "The 'audio' of an earlier answer is not served: send its "
                                      "transcript as the 'content'.");
     return edge_body_object(call, message, "messages", EDGE_PART_MEMBERS_MAX, error) &&
-           (!yyjson_is_ctn(content) || edge_body_each(call, content, read_part, error));
-}
-
-static bool read_tools(struct edge_call *call, struct edge_error *error)
-{
-    yyjson_val *tools = yyjson_obj_get(call->root, "tools");
-    JSON_EACH_ITEM (tool, tools) {
-        if (!edge_body_object(call, tool, "tools", EDGE_PART_MEMBERS_MAX, error))
-            return false;
-        if (!edge_tool_is_function(tool) && !edge_json_is(tool, "custom"))
-            edge_parts_unbounded_tool(&call->parts, edge_tool_type(tool));
-    }
-    if (edge_json_given(tools) || edge_json_given(yyjson_obj_get(call->root, "functions")))
-        call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
-    return true;
+           (!yyjson_is_ctn(content) || edge_body_each(call, content, read_part, error)) &&
+           read_tools(call, message, error);
 }
 
 static void read_output(struct edge_call *call)
@@ -115,7 +131,8 @@ static bool read_chat(struct edge_call *call, struct edge_error *error)
     read_output(call);
     yyjson_val *audio = yyjson_obj_get(call->root, "audio");
     return edge_body_object(call, audio, "audio", EDGE_PART_MEMBERS_MAX, error) &&
-           edge_openai_read_voice(audio, error) && read_tools(call, error);
+           edge_openai_read_voice(audio, error) && read_tools(call, call->root, error) &&
+           read_functions(call, error);
 }
 
 /* One member carries the bound, for some providers refuse the two together. */

@@ -57,6 +57,7 @@ struct edge_parts {
      * as an image: its bytes are not text. */
     int64_t tokens;
     int64_t longer;        /* tokens beyond one a byte: edge/dialect/compat.h */
+    int64_t sealed_bytes;  /* of encrypted reasoning, which the model may leave out */
     int64_t images;        /* all of them */
     int64_t sized_tokens;  /* ... of those whose size is known */
     int64_t unsized;       /* the number of the others */
@@ -186,7 +187,7 @@ struct edge_call {
     char previous[PROTO_NAME_MAX + 1];
     char kept_item[PROTO_NAME_MAX + 1]; /* the same for the last item that the provider looks up */
     char compared[PROTO_NAME_MAX + 1];  /* the same for comparison_response_id */
-    /* The edge lacks the size of such an item, so the provider's counter gets the call's ids. */
+    /* The edge has no exact size for one of those ids, so the provider's counter gets them. */
     bool counts_ids;
     bool stores; /* the provider keeps the answer, so that later calls can go on from it */
     bool diagnoses;        /* It asks for cache diagnostics: diagnostics.h. */
@@ -194,8 +195,10 @@ struct edge_call {
     bool guarded;          /* guardrails check it */
     bool has_parameters;   /* It was read with its route's parameters, which `body` lacks. */
     bool all_turns;        /* it asks that the model reads the reasoning of earlier turns, too */
+    bool current_turn;     /* It asks that the model leaves that reasoning out. */
     bool has_unsigned;     /* the conversation has translated reasoning: unsigned.h */
     struct edge_tier tier; /* that is asked for */
+    char resolution[EDGE_OPTION_BYTES]; /* An interaction's media_resolution, or "". */
     struct edge_parts parts;
     /* What is asked for that has a price of its own, as "fast" or "fast+us"; "": nothing. */
     char option[EDGE_OPTION_BYTES];

@@ -20,12 +20,29 @@ static bool read_modality(struct edge_call *call, yyjson_val *modality, struct e
     return true;
 }
 
+bool edge_gemini_check_delivery(yyjson_val *format, const char *param, struct edge_error *error)
+{
+    static const char *const names[] = {"type", "delivery", "gcsUri", NULL};
+    static const char *const usual[] = {"inline", "INLINE", "DELIVERY_UNSPECIFIED", NULL};
+    if (!edge_gemini_object(format, param, names, error))
+        return false;
+    yyjson_val *delivery = yyjson_obj_get(format, "delivery");
+    const bool is_inline = !edge_json_given(delivery) || edge_json_among(delivery, usual);
+    if (is_inline && !edge_json_given(edge_gemini_get(format, "gcsUri")))
+        return true;
+    return edge_error_of_request(error, param, "not_served",
+                                 "Only inline delivery is served: files at Google concern the "
+                                 "provider's account.");
+}
+
 static bool read_format(struct edge_call *call, yyjson_val *format, struct edge_error *error)
 {
     static const char *const none[] = {NULL};
     JSON_EACH_FIELD (key, value, format) {
         if (edge_json_given(value))
             (void)read_modality(call, key, error);
+        if (yyjson_is_obj(value) && !edge_gemini_check_delivery(value, "responseFormat", error))
+            return false;
     }
     return edge_gemini_object(format, "responseFormat", none, error);
 }
@@ -99,8 +116,8 @@ static bool needs(yyjson_val *value, const char *name, struct edge_error *error)
                                  "'%s' must not be empty.", name);
 }
 
-/* All that the model reads. */
-static bool read_input(struct edge_call *call, yyjson_val *request, struct edge_error *error)
+/* All that the model reads. `contents` may be absent. */
+static bool read_fields(struct edge_call *call, yyjson_val *request, struct edge_error *error)
 {
     static const char *const names[] = {"model",
                                         "contents",
@@ -127,10 +144,16 @@ static bool read_input(struct edge_call *call, yyjson_val *request, struct edge_
         edge_parts_window(&call->parts, "continuationToken");
     if (edge_json_given(tools))
         call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
-    return edge_gemini_object(request, NULL, names, error) && needs(contents, "contents", error) &&
+    return edge_gemini_object(request, NULL, names, error) &&
            edge_body_each(call, contents, edge_gemini_read_content, error) &&
            edge_gemini_read_content(call, edge_gemini_get(request, "systemInstruction"), error) &&
            edge_body_each(call, tools, edge_gemini_read_tool, error);
+}
+
+static bool read_input(struct edge_call *call, yyjson_val *request, struct edge_error *error)
+{
+    return read_fields(call, request, error) &&
+           needs(yyjson_obj_get(request, "contents"), "contents", error);
 }
 
 static bool read_generate(struct edge_call *call, struct edge_error *error)
@@ -150,9 +173,7 @@ static bool read_count(struct edge_call *call, struct edge_error *error)
         return false;
     if (!edge_json_given(whole))
         return read_input(call, call->root, error);
-    return read_input(call, whole, error) &&
-           edge_body_each(call, yyjson_obj_get(call->root, "contents"), edge_gemini_read_content,
-                          error);
+    return read_input(call, whole, error) && read_fields(call, call->root, error);
 }
 
 /* Each content has a context of its own. */

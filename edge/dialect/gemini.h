@@ -60,6 +60,8 @@ bool edge_gemini_read_customer(struct edge_call *call, struct edge_error *error)
 /* Reads the speech settings, which are the field `name` of `config`. */
 bool edge_gemini_read_speech(struct edge_call *call, yyjson_val *config, const char *name,
                              struct edge_error *error);
+/* Refuses an output format that has Google store the output. `param` is static text. */
+bool edge_gemini_check_delivery(yyjson_val *format, const char *param, struct edge_error *error);
 /* Sets the dialect's bound_field in the body's object `config_name`, which is added if necessary. */
 void edge_gemini_edit_bound(const struct edge_call *call, const char *config_name,
                             int64_t max_output, const struct edge_members *found,

@@ -86,17 +86,32 @@ static bool read_result(struct edge_call *call, yyjson_val *result, struct edge_
            edge_body_each(call, yyjson_obj_get(result, "parts"), read_result_part, error);
 }
 
+/* A part can set the number of tokens that its image becomes. */
+static bool read_resolution(struct edge_call *call, yyjson_val *resolution,
+                            struct edge_error *error)
+{
+    static const char *const names[] = {"numTokens", NULL};
+    int64_t tokens = 0;
+    if (!yyjson_is_obj(resolution))
+        return true;
+    if (!edge_gemini_object(resolution, "mediaResolution", names, error) ||
+        !edge_gemini_number(resolution, "numTokens", EDGE_OUTPUT_MAX, &tokens, error))
+        return false;
+    call->parts.sized_tokens += tokens;
+    return true;
+}
+
 static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_error *error)
 {
-    static const char *const read[] = {"inlineData", "fileData", "functionResponse",
-                                       "mediaProcessing", NULL};
+    static const char *const read[] = {"inlineData",      "fileData",        "functionResponse",
+                                       "mediaProcessing", "mediaResolution", NULL};
     /* A token a byte. */
     static const char *const texts[] = {"text",
                                         "thought",
                                         "thoughtSignature",
                                         "functionCall",
                                         "executableCode",
-                                        "mediaResolution",
+                                        "imageMetadata",
                                         "codeExecutionResult",
                                         "partMetadata",
                                         "speechMetadata",
@@ -115,6 +130,7 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
     yyjson_val *file = edge_gemini_get(part, "fileData");
     return (!edge_json_given(blob) || read_inline(call, blob, error)) &&
            (!edge_json_given(file) || read_file(call, file, error)) &&
+           read_resolution(call, edge_gemini_get(part, "mediaResolution"), error) &&
            read_result(call, edge_gemini_get(part, "functionResponse"), error);
 }
 
@@ -127,6 +143,20 @@ bool edge_gemini_read_content(struct edge_call *call, yyjson_val *content, struc
 }
 
 /* ---- tools ---- */
+
+/* Returns whether a tool's settings name a secret or an identity of the provider's account. The
+ * body's depth is bounded. */
+static bool borrows_credentials(yyjson_val *settings)
+{
+    static const char *const names[] = {"apiKeySecret", "credentialSecret", "serviceAccount", NULL};
+    JSON_EACH_FIELD (key, value, settings) {
+        if (edge_json_given(value) && edge_gemini_is_among(key, names))
+            return true;
+        if (borrows_credentials(value))
+            return true;
+    }
+    return false;
+}
 
 /* No request can limit how often Google calls one of its own tools. But what grounding finds is not
  * billed, so only its queries count: edge_call_fit bounds them. */
@@ -141,7 +171,8 @@ bool edge_gemini_read_tool(struct edge_call *call, yyjson_val *tool, struct edge
     JSON_EACH_FIELD (key, value, tool) {
         if (!edge_json_given(value))
             continue;
-        if (edge_gemini_is_among(key, stored))
+        const bool is_clients = edge_gemini_is_among(key, clients);
+        if (edge_gemini_is_among(key, stored) || (!is_clients && borrows_credentials(value)))
             return edge_error_of_request(
                 error, "tools", "not_served",
                 "The tool '%s' is not served: it concerns the provider's account.",
@@ -150,7 +181,7 @@ bool edge_gemini_read_tool(struct edge_call *call, yyjson_val *tool, struct edge
             call->parts.by_search = true;
         } else if (edge_gemini_is_among(key, maps)) {
             call->parts.by_maps = true;
-        } else if (!edge_gemini_is_among(key, clients)) {
+        } else if (!is_clients) {
             edge_parts_unbounded_tool(&call->parts, key);
             call->parts.bills_found = true;
         }

@@ -2,6 +2,7 @@
 #include "edge/dialect/ids.h"
 
 #include "proto/text/each.h"
+#include "proto/text/printed.h"
 
 #include <ctype.h>
 
@@ -25,6 +26,23 @@ static bool is_reference(yyjson_val *item)
                                        !edge_json_given(yyjson_obj_get(item, "content"))));
 }
 
+yyjson_val *edge_item_container(yyjson_val *item)
+{
+    if (edge_json_is(item, "code_interpreter_call"))
+        return yyjson_obj_get(item, "container_id");
+    if (edge_json_is(item, "shell_call"))
+        return yyjson_obj_get(yyjson_obj_get(item, "environment"), "container_id");
+    return NULL;
+}
+
+bool edge_item_has_stored_container(yyjson_val *item)
+{
+    if (!edge_json_given(edge_item_container(item)))
+        return false;
+    const struct proto_str id = edge_json_text(item, "id");
+    return id.n <= PROTO_NAME_MAX && edge_id_tail(id) != NULL;
+}
+
 bool edge_item_is_kept(yyjson_val *item)
 {
     yyjson_val *type = yyjson_obj_get(item, "type");
@@ -34,7 +52,7 @@ bool edge_item_is_kept(yyjson_val *item)
                yyjson_arr_size(yyjson_obj_get(item, "content")) == 0;
     if (yyjson_equals_str(type, "image_generation_call"))
         return has_id && edge_json_str(yyjson_obj_get(item, "result")).n == 0;
-    return is_reference(item);
+    return is_reference(item) || (has_id && edge_item_has_stored_container(item));
 }
 
 /* ---- places ---- */
@@ -54,7 +72,12 @@ static const struct place in_event[] = {{"item_id", NULL},
                                         {"interaction", in_output},
                                         {"interaction_id", NULL},
                                         {0}};
-static const struct place in_input[] = {{"id", NULL}, {"approval_request_id", NULL}, {0}};
+static const struct place in_environment[] = {{"container_id", NULL}, {0}};
+static const struct place in_input[] = {{"id", NULL},
+                                        {"approval_request_id", NULL},
+                                        {"container_id", NULL},
+                                        {"environment", in_environment},
+                                        {0}};
 static const struct place in_cache[] = {{"comparison_response_id", NULL}, {0}};
 static const struct place in_request[] = {{"previous_response_id", NULL},
                                           {"previous_interaction_id", NULL},
@@ -132,10 +155,66 @@ void edge_compared_of_answer(const char *text, size_t n, bool event, edge_id_fou
     walk_object(&(struct walk){text, n, found, arg}, 0, event ? response : options);
 }
 
-static void strip(void *edits, const char *text, struct edge_span id)
+void edge_containers_of_answer(const char *text, size_t n, bool event, edge_id_found *found,
+                               void *arg)
 {
-    if (edge_id_tail((struct proto_str){text + id.at, (uint32_t)(id.end - id.at)}) != NULL)
-        edge_edits_put(edits, (struct edge_span){id.end - EDGE_STORED_TAIL, id.end}, "");
+    static const struct place call[] = {
+        {"container_id", NULL}, {"environment", in_environment}, {0}};
+    static const struct place response[] = {{"output", call}, {0}};
+    static const struct place of_event[] = {{"item", call}, {"response", response}, {0}};
+    walk_object(&(struct walk){text, n, found, arg}, 0, event ? of_event : response);
+}
+
+void edge_ids_of_request(const char *text, size_t n, edge_id_found *found, void *arg)
+{
+    walk_object(&(struct walk){text, n, found, arg}, 0, in_request);
+}
+
+/* Edits are added in the order of the text, which keeps their sorting linear. */
+struct stripping {
+    struct edge_edits *edits;
+    size_t n;              /* The length of the text. */
+    yyjson_arr_iter items; /* The items still to be visited. There are none if all can stay. */
+    size_t visited_end;    /* The end of the last visited item, or the place of their list. */
+    size_t replaced_end;   /* The end of the last item that has become a reference. */
+};
+
+/* Replaces the calls with a stored container, up to the item that has the place `at`. */
+static void replace_calls(struct stripping *s, const char *text, size_t at)
+{
+    while (s->visited_end <= at && yyjson_arr_iter_has_next(&s->items)) {
+        yyjson_val *item = yyjson_arr_iter_next(&s->items);
+        const struct edge_span place = edge_item_next(text, s->n, s->visited_end);
+        s->visited_end = place.end;
+        if (!edge_item_has_stored_container(item))
+            continue;
+        const struct proto_str id = edge_json_text(item, "id");
+        char reference[6 * PROTO_NAME_MAX + 64]; /* Every byte may be escaped. */
+        struct proto_text t = proto_text_over(reference, sizeof reference);
+        proto_text_put(&t, "{\"type\":\"item_reference\",\"id\":");
+        proto_text_json(&t, (struct proto_str){id.p, id.n - EDGE_STORED_TAIL});
+        proto_text_put(&t, "}");
+        edge_edits_put(s->edits, place, reference);
+        s->replaced_end = place.end;
+    }
+}
+
+static void strip(void *arg, const char *text, struct edge_span id)
+{
+    struct stripping *s = arg;
+    replace_calls(s, text, id.at);
+    if (id.at >= s->replaced_end &&
+        edge_id_tail((struct proto_str){text + id.at, (uint32_t)(id.end - id.at)}) != NULL)
+        edge_edits_put(s->edits, (struct edge_span){id.end - EDGE_STORED_TAIL, id.end}, "");
+}
+
+static bool has_stored_container(yyjson_val *input)
+{
+    JSON_EACH_ITEM (item, input) {
+        if (edge_item_has_stored_container(item))
+            return true;
+    }
+    return false;
 }
 
 /* As walk_value, but in the document. That is far less work than a walk over the text. */
@@ -155,6 +234,16 @@ static bool has_tail(yyjson_val *value, const struct place *inside)
 /* A tail that is written with escapes stays. The provider then knows no such id. */
 void edge_ids_strip(yyjson_val *root, const char *text, size_t n, struct edge_edits *edits)
 {
-    if (has_tail(root, in_request))
-        walk_object(&(struct walk){text, n, strip, edits}, 0, in_request);
+    if (!has_tail(root, in_request))
+        return;
+    struct stripping s = {.edits = edits, .n = n};
+    struct edge_members fields;
+    yyjson_val *input = yyjson_obj_get(root, "input");
+    if (has_stored_container(input) &&
+        edge_members_find(text, n, edge_json_skip_blanks(text, n, 0), &fields)) {
+        s.items = yyjson_arr_iter_with(input);
+        s.visited_end = fields.value[edge_member_of(root, "input")].at;
+    }
+    edge_ids_of_request(text, n, strip, &s);
+    replace_calls(&s, text, n); /* The walk misses an id whose field is written with escapes. */
 }

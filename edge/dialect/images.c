@@ -20,13 +20,16 @@ enum {
 #define USUAL_SIZE "1024x1024"
 
 /* Every member of the official SDK's request types is here; a test compares the two. */
-enum { EDIT_MEMBERS = 11 }; /* So many rows at the beginning apply only to edits. */
+enum { EDIT_MEMBERS = 14 }; /* So many rows at the beginning apply only to edits. */
 static const struct edge_cost_member members[] = {
     {"image", EDGE_COST_READ},
     {"images", EDGE_COST_READ},
     {"mask", EDGE_COST_READ},
     {"markup", EDGE_COST_READ},
     {"input_fidelity", EDGE_COST_FREE}, /* EDGE_IMAGE_INPUT_TOKENS has room for it */
+    {"encrypted_edit_state", EDGE_COST_FREE}, /* The client keeps this state: a token a byte. */
+    {"store", EDGE_COST_FREE},                /* No call can name what it stores. */
+    {"previous_request_id", EDGE_COST_REFUSED},
     /* other providers' ways to name an input image */
     {"url", EDGE_COST_UNBOUNDED},
     {"image_url", EDGE_COST_UNBOUNDED},

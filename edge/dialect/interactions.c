@@ -7,6 +7,8 @@
 #include "edge/dialect/ids.h"
 #include "proto/base/str.h"
 
+#include <stdio.h>
+
 static const struct edge_cost_member members[] = {
     {"id", EDGE_COST_REFUSED}, /* If a response repeated it, the edge would sign another's id. */
     {"cached_content", EDGE_COST_REFUSED},
@@ -109,17 +111,10 @@ static bool read_modality(struct edge_call *call, yyjson_val *modality, struct e
 /* A format names a modality by its type, or is a bare JSON schema. */
 static bool read_format(struct edge_call *call, yyjson_val *format, struct edge_error *error)
 {
-    static const char *const names[] = {"type", "delivery", "gcsUri", NULL};
     static const char *const schemas[] = {"object",  "array",   "string", "number",
                                           "integer", "boolean", NULL};
-    if (!edge_gemini_object(format, "response_format", names, error))
+    if (!edge_gemini_check_delivery(format, "response_format", error))
         return false;
-    yyjson_val *delivery = yyjson_obj_get(format, "delivery");
-    const bool is_inline = !edge_json_given(delivery) || yyjson_equals_str(delivery, "inline");
-    if (!is_inline || edge_json_given(edge_gemini_get(format, "gcsUri")))
-        return edge_error_of_request(error, "response_format", "not_served",
-                                     "Only inline delivery is served: files at Google concern the "
-                                     "provider's account.");
     yyjson_val *type = yyjson_obj_get(format, "type");
     if (yyjson_is_str(type) && !edge_json_among(type, schemas))
         edge_parts_output(&call->parts, "response_format", type);
@@ -135,8 +130,11 @@ static bool read_output(struct edge_call *call, struct edge_error *error)
     call->bounds_output = true;
     if (edge_json_given(yyjson_obj_get(config, "video_config")))
         call->parts.unbounded = "video_config";
-    if (edge_json_given(yyjson_obj_get(config, "media_resolution")))
+    yyjson_val *resolution = yyjson_obj_get(config, "media_resolution");
+    if (edge_json_given(resolution))
         call->parts.outside = true; /* A count would assume the default. */
+    if (yyjson_is_str(resolution))
+        (void)snprintf(call->resolution, sizeof call->resolution, "%s", yyjson_get_str(resolution));
     return edge_interaction_object(call, config, "generation_config", error) &&
            edge_gemini_number(config, "max_output_tokens", EDGE_OUTPUT_MAX, &call->max_output,
                               error) &&

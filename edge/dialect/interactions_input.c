@@ -4,6 +4,7 @@
  */
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/interactions.h"
+#include "edge/dialect/tools.h"
 #include "proto/text/each.h"
 
 bool edge_interaction_object(const struct edge_call *call, yyjson_val *object, const char *param,
@@ -53,6 +54,9 @@ static bool read_tool(struct edge_call *call, yyjson_val *tool, struct edge_erro
     yyjson_val *type = yyjson_obj_get(tool, "type");
     if (!edge_interaction_object(call, tool, "tools", error))
         return false;
+    if (!yyjson_is_str(type))
+        return edge_tools_refuse_shape("tools", "an array of objects that each have a 'type'",
+                                       error);
     if (edge_json_among(type, stored))
         return edge_error_of_request(
             error, "tools", "not_served",
@@ -86,6 +90,23 @@ static bool read_tools(struct edge_call *call, yyjson_val *tools, edge_body_read
     if (edge_json_given(tools))
         call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
     return edge_body_each(call, tools, read, error);
+}
+
+/* A search finds functions, which may lack their type. */
+static bool read_found_tool(struct edge_call *call, yyjson_val *tool, struct edge_error *error)
+{
+    if (yyjson_is_obj(tool) && yyjson_obj_get(tool, "type") == NULL)
+        return edge_interaction_object(call, tool, "input", error);
+    return read_added_tool(call, tool, error);
+}
+
+static bool read_step_tools(struct edge_call *call, yyjson_val *step, struct edge_error *error)
+{
+    if (edge_json_is(step, "tool_search_result") &&
+        !edge_body_each(call, yyjson_obj_get(step, "result"), read_found_tool, error))
+        return false;
+    return read_tools(call, yyjson_obj_get(step, "added_tools"), read_added_tool, error) &&
+           read_tools(call, yyjson_obj_get(step, "tools"), read_added_tool, error);
 }
 
 /* ---- steps and content ---- */
@@ -219,12 +240,13 @@ static bool read_item(struct edge_call *call, yyjson_val *item, struct edge_erro
         return true;
     if (!edge_interaction_object(call, item, "input", error))
         return false;
+    call->parts.sealed_bytes += edge_json_text(item, "signature").n;
     if (is_file(item) && !read_file(call, item, error))
         return false;
     if (!is_file(item) && !is_text(item))
         edge_parts_unknown(&call->parts, "an item that is not text", "input", type);
     return read_uri(call, yyjson_obj_get(item, "uri"), error) &&
-           read_tools(call, yyjson_obj_get(item, "added_tools"), read_added_tool, error) &&
+           read_step_tools(call, item, error) &&
            edge_body_each(call, yyjson_obj_get(item, "content"), read_item, error) &&
            edge_body_each(call, yyjson_obj_get(item, "summary"), read_item, error) &&
            edge_body_each(call, edge_interaction_result_content(item), read_result_item, error);

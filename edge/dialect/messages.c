@@ -5,6 +5,7 @@
 #include "edge/dialect/deferred.h"
 #include "edge/dialect/diagnostics.h"
 #include "edge/dialect/others.h"
+#include "edge/dialect/tools.h"
 #include "edge/dialect/unsigned.h"
 #include "proto/text/each.h"
 
@@ -93,15 +94,43 @@ static const char *const clients[] = {"custom",  "bash_",    "text_editor_", "co
 
 /* A tool that a message adds to those of the request. Nothing bounds the calls of one that the
  * provider runs. */
-static bool read_addition(struct edge_call *call, yyjson_val *tool, struct edge_error *error)
+static void add_tool(struct edge_call *call, yyjson_val *definition)
 {
-    yyjson_val *definition = yyjson_obj_get(tool, "definition");
     yyjson_val *type = yyjson_obj_get(definition, "type");
     if (edge_json_given(type) && !edge_json_begins(type, clients))
         edge_provider_tool_read(call, definition);
+}
+
+static bool read_addition(struct edge_call *call, yyjson_val *tool, struct edge_error *error)
+{
+    static const char *const references[] = {"tool_reference", "mcp_tool_reference",
+                                             "mcp_toolset_reference", NULL};
+    yyjson_val *definition = yyjson_obj_get(tool, "definition");
+    if (!yyjson_is_obj(definition) && !edge_json_among(yyjson_obj_get(tool, "type"), references))
+        return edge_tools_refuse_shape("tool", "a reference, or an object with a 'definition'",
+                                       error);
+    add_tool(call, definition);
     call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
     return edge_body_object(call, tool, "messages", EDGE_PART_MEMBERS_MAX, error) &&
            edge_body_object(call, definition, "messages", EDGE_PART_MEMBERS_MAX, error);
+}
+
+/* Reads the `tools` of a message or a block. So far, only the listing of an MCP server has them. */
+static bool read_listed_tools(struct edge_call *call, yyjson_val *owner, struct edge_error *error)
+{
+    yyjson_val *tools = yyjson_obj_get(owner, "tools");
+    if (tools == NULL)
+        return true;
+    JSON_EACH_ITEM (tool, tools)
+        add_tool(call, tool);
+    return edge_tools_check_list(call, tools, "tools", error);
+}
+
+static bool read_changes(struct edge_call *call, yyjson_val *changes, unsigned depth,
+                         struct edge_error *error)
+{
+    return edge_tools_check_list(call, changes, "tool_changes", error) &&
+           read_content(call, changes, depth, error);
 }
 
 static bool read_part(struct edge_call *call, yyjson_val *part, unsigned depth,
@@ -134,10 +163,12 @@ static bool read_part(struct edge_call *call, yyjson_val *part, unsigned depth,
     if (!edge_body_own(part, "file_id", error)) /* for a container */
         return false;
     call->has_unsigned |= edge_is_translated(part);
+    if (!read_listed_tools(call, part, error))
+        return false;
     if (yyjson_equals_str(type, "tool_addition"))
         return read_addition(call, yyjson_obj_get(part, "tool"), error);
     if (yyjson_equals_str(type, "compaction"))
-        return read_content(call, yyjson_obj_get(part, "tool_changes"), depth, error);
+        return read_changes(call, yyjson_obj_get(part, "tool_changes"), depth, error);
     if (edge_json_among(type, containers))
         return read_content(call, yyjson_obj_get(part, "content"), depth, error);
     if (image || yyjson_equals_str(type, "document"))
@@ -166,7 +197,8 @@ static bool read_content(struct edge_call *call, yyjson_val *content, unsigned d
 static bool read_message(struct edge_call *call, yyjson_val *message, struct edge_error *error)
 {
     return edge_body_object(call, message, "messages", EDGE_PART_MEMBERS_MAX, error) &&
-           read_content(call, yyjson_obj_get(message, "content"), 0, error);
+           read_content(call, yyjson_obj_get(message, "content"), 0, error) &&
+           read_listed_tools(call, message, error);
 }
 
 /* ---- tools ---- */
@@ -195,10 +227,10 @@ static void read_hosted(struct edge_call *call, yyjson_val *tool)
 static bool read_tools(struct edge_call *call, struct edge_error *error)
 {
     yyjson_val *tools = yyjson_obj_get(call->root, "tools");
+    if (!edge_tools_check_list(call, tools, "tools", error))
+        return false;
     JSON_EACH_ITEM (tool, tools) {
         yyjson_val *type = yyjson_obj_get(tool, "type");
-        if (!edge_body_object(call, tool, "tools", EDGE_PART_MEMBERS_MAX, error))
-            return false;
         if (edge_json_begins(type, searches) || edge_json_begins(type, fetches))
             read_hosted(call, tool);
         else if (edge_json_begins(type, tool_searches))
@@ -271,7 +303,8 @@ static bool read_messages(struct edge_call *call, struct edge_error *error)
 
 static bool read_count(struct edge_call *call, struct edge_error *error)
 {
-    return read_customer(call, error) && edge_body_messages(call, read_message, error);
+    return read_customer(call, error) && edge_body_messages(call, read_message, error) &&
+           edge_tools_check_list(call, yyjson_obj_get(call->root, "tools"), "tools", error);
 }
 
 /* Bounds the calls of the tools that the provider runs. */

@@ -46,6 +46,12 @@ const struct edge_cost_member edge_openai_cost_members[] = {
     {"voice", EDGE_COST_READ},
     {"file_data", EDGE_COST_READ},
     {"file_id", EDGE_COST_READ},
+    /* of a hosted tool */
+    {"container", EDGE_COST_READ},
+    {"container_id", EDGE_COST_READ},
+    {"file_ids", EDGE_COST_READ},
+    {"vector_store_ids", EDGE_COST_READ},
+    /* of the body */
     {"metadata", EDGE_COST_READ},
     {"user", EDGE_COST_READ},
     {"dimensions", EDGE_COST_FREE},

@@ -116,9 +116,7 @@ bool edge_image_tool_read(struct edge_call *call, yyjson_val *tool, int64_t call
     parts->image_calls = calls;
     if (edge_json_given(yyjson_obj_get(tool, "n")))
         parts->unbounded = "'n' of the tool image_generation";
-    return edge_body_object(call, mask, "tools", EDGE_PART_MEMBERS_MAX, error) &&
-           edge_body_own(mask, "file_id", error) &&
-           (edge_json_str(model).n == 0 || edge_body_name(model, "tools", other->model, error));
+    return edge_json_str(model).n == 0 || edge_body_name(model, "tools", other->model, error);
 }
 
 /* Output tokens are those of images, unless the report calls them text. */

@@ -7,14 +7,13 @@
 #include "edge/dialect/odd_error.h"
 #include "edge/dialect/openai.h"
 #include "edge/dialect/others.h"
+#include "edge/dialect/responses_tools.h"
 #include "edge/dialect/unsigned.h"
 #include "proto/text/each.h"
 #include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
-
-enum { CLOCK_TOKENS = 128 }; /* what a call of the tool `clock` adds to the input */
 
 /* Every member of the official SDK's request type is here; a test compares the two. */
 static const struct edge_cost_member members[] = {
@@ -73,6 +72,9 @@ static const struct edge_cost_member members[] = {
     {"container_id", EDGE_COST_READ},
     {"file_ids", EDGE_COST_READ},
     {"vector_store_ids", EDGE_COST_READ},
+    {"skills", EDGE_COST_READ},
+    {"skill_id", EDGE_COST_READ},
+    {"tunnel_id", EDGE_COST_READ},
     {"execution", EDGE_COST_READ},
     {"encrypted_content", EDGE_COST_READ},
     {"result", EDGE_COST_READ},
@@ -92,11 +94,6 @@ static const struct edge_cost_member members[] = {
 
 /* ---- the input ---- */
 
-static bool runs_in_client(yyjson_val *object)
-{
-    return yyjson_equals_str(yyjson_obj_get(object, "execution"), "client");
-}
-
 static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_error *error)
 {
     static const char *const texts[] = {"input_text",     "output_text",  "text", "refusal",
@@ -110,7 +107,7 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
         edge_parts_image(parts, edge_json_str(yyjson_obj_get(part, "image_url")));
     } else if (yyjson_equals_str(type, "input_audio")) {
         return edge_input_audio_read(call, part, error);
-    } else if (yyjson_equals_str(type, "input_video_reference") && runs_in_client(part)) {
+    } else if (yyjson_equals_str(type, "input_video_reference") && edge_runs_in_client(part)) {
         parts->tokens += EDGE_OVERHEAD_TOKENS; /* only its name; the frames come in other items */
     } else if (!yyjson_is_str(part) && !edge_json_begins(type, texts)) {
         parts->tokens -= edge_json_str(yyjson_obj_get(part, "file_data")).n;
@@ -139,9 +136,6 @@ static bool read_output(struct edge_call *call, yyjson_val *item, struct edge_er
     return read_content(call, output, error);
 }
 
-static bool read_tools(struct edge_call *call, yyjson_val *tools, bool in_item,
-                       struct edge_error *error);
-
 /* Items of earlier turns. Most stand in the body in full: a token a byte. */
 static void read_kind(struct edge_parts *parts, yyjson_val *item)
 {
@@ -153,6 +147,8 @@ static void read_kind(struct edge_parts *parts, yyjson_val *item)
         "clock_call", "video_read_call", "video_metadata_call",  "current_time_reminder",
         NULL};
     yyjson_val *type = yyjson_obj_get(item, "type");
+    if (yyjson_equals_str(type, "reasoning") || yyjson_equals_str(type, "compaction"))
+        parts->sealed_bytes += edge_json_text(item, "encrypted_content").n;
     if (yyjson_equals_str(type, "compaction_trigger"))
         edge_parts_summaries(parts, 1);
     else if (yyjson_equals_str(type, "web_search_call"))
@@ -189,8 +185,7 @@ static bool read_item(struct edge_call *call, yyjson_val *item, struct edge_erro
     return edge_body_object(call, item, "input", EDGE_PART_MEMBERS_MAX, error) &&
            (!kept || read_kept(call, item, error)) &&
            read_content(call, yyjson_obj_get(item, "content"), error) &&
-           edge_body_own(item, "file_id", error) && read_output(call, item, error) &&
-           read_tools(call, yyjson_obj_get(item, "tools"), true, error);
+           edge_body_own(item, "file_id", error) && read_output(call, item, error);
 }
 
 static bool read_input(struct edge_call *call, struct edge_error *error)
@@ -206,100 +201,6 @@ static bool read_input(struct edge_call *call, struct edge_error *error)
                                      "'input' must be a string or an array that is not empty.");
     call->parts.tokens += (int64_t)yyjson_arr_size(input) * EDGE_MESSAGE_OVERHEAD_TOKENS;
     return !yyjson_is_arr(input) || edge_body_each(call, input, read_item, error);
-}
-
-/* ---- tools ---- */
-
-static bool is_client_tool(yyjson_val *tool)
-{
-    static const char *const clients[] = {"function", "custom",    "local_shell", "apply_patch",
-                                          "computer", "namespace", NULL};
-    static const char *const either[] = {"tool_search", "video_read", NULL};
-    yyjson_val *type = yyjson_obj_get(tool, "type");
-    yyjson_val *place = yyjson_obj_get(yyjson_obj_get(tool, "environment"), "type");
-    return edge_json_begins(type, clients) || edge_tool_is_function(tool) ||
-           (edge_json_among(type, either) && runs_in_client(tool)) ||
-           (yyjson_equals_str(type, "shell") && yyjson_equals_str(place, "local"));
-}
-
-static bool hosts_only_clock(yyjson_val *tools)
-{
-    JSON_EACH_ITEM (tool, tools) {
-        const bool finds_more = !is_client_tool(tool) && !edge_json_is(tool, "clock");
-        if (finds_more || !hosts_only_clock(yyjson_obj_get(tool, "tools")))
-            return false;
-    }
-    return true;
-}
-
-/* Of a tool, its environment or its container: it names nothing that the provider keeps. */
-static bool check_own(const struct edge_call *call, yyjson_val *object, struct edge_error *error)
-{
-    static const char *const ids[] = {"container_id", "file_ids", "vector_store_ids", "container"};
-    for (size_t i = 0; i < sizeof ids / sizeof *ids; i++) {
-        yyjson_val *value = yyjson_obj_get(object, ids[i]);
-        if (!yyjson_is_obj(value) && yyjson_get_len(value) > 0)
-            return edge_body_own(object, ids[i], error);
-    }
-    return edge_body_object(call, object, "tools", EDGE_PART_MEMBERS_MAX, error);
-}
-
-/* How often the tools that the provider runs are called, of all kinds together. */
-static bool read_tool_calls(struct edge_call *call, int64_t *calls, struct edge_error *error)
-{
-    *calls = call->hosted_calls;
-    /* A provider could take 0 for no limit. */
-    if (!edge_body_number(call, "max_tool_calls", 1, EDGE_OUTPUT_MAX, calls, error))
-        return false;
-    /* Perplexity limits its rounds of tools by a field of its own. */
-    int64_t steps = 0;
-    if (edge_json_count(yyjson_obj_get(call->root, "max_steps"), &steps))
-        *calls = MAX(*calls, steps);
-    if (*calls > EDGE_HOSTED_MAX) {
-        call->parts.unbounded = "max_tool_calls";
-        *calls = EDGE_HOSTED_MAX;
-    }
-    return true;
-}
-
-/* in_item: an item of the input adds them. Then later calls have them, too, if they go on from this
- * one, and would not name them. */
-static bool read_tools(struct edge_call *call, yyjson_val *tools, bool in_item,
-                       struct edge_error *error)
-{
-    static const char *const searches[] = {"web_search", NULL};
-    static const char *const hosted[] = {"web_search", "tool_search", NULL};
-    struct edge_parts *parts = &call->parts;
-    int64_t calls;
-    if (!edge_json_given(tools))
-        return true;
-    if (!read_tool_calls(call, &calls, error))
-        return false;
-    JSON_EACH_ITEM (tool, tools) {
-        yyjson_val *type = yyjson_obj_get(tool, "type");
-        if (!check_own(call, tool, error) ||
-            !check_own(call, yyjson_obj_get(tool, "environment"), error) ||
-            !check_own(call, yyjson_obj_get(tool, "container"), error) ||
-            !read_tools(call, yyjson_obj_get(tool, "tools"), in_item, error)) /* of a namespace */
-            return false;
-        if (is_client_tool(tool))
-            continue;
-        const bool draws = yyjson_equals_str(type, "image_generation");
-        if (draws && !edge_image_tool_read(call, tool, calls, error))
-            return false;
-        if ((draws || edge_json_begins(type, hosted) || edge_json_is(tool, "clock")) && !in_item) {
-            parts->hosted = calls;
-            parts->limited_by_edge = !edge_json_given(yyjson_obj_get(call->root, "max_tool_calls"));
-        } else {
-            edge_parts_unbounded_tool(parts, edge_tool_type(tool));
-        }
-        if (yyjson_equals_str(type, "tool_search") && parts->found < (int64_t)call->body_len)
-            parts->found = (int64_t)call->body_len; /* the tools that stand in the request */
-        if (edge_json_begins(type, searches))
-            parts->searches = calls;
-    }
-    parts->tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
-    return true;
 }
 
 /* ---- the request ---- */
@@ -329,7 +230,9 @@ static bool read_reasoning(struct edge_call *call, struct edge_error *error)
 {
     yyjson_val *reasoning = yyjson_obj_get(call->root, "reasoning");
     yyjson_val *mode = yyjson_obj_get(reasoning, "mode");
-    call->all_turns = yyjson_equals_str(yyjson_obj_get(reasoning, "context"), "all_turns");
+    yyjson_val *context = yyjson_obj_get(reasoning, "context");
+    call->all_turns = yyjson_equals_str(context, "all_turns");
+    call->current_turn = yyjson_equals_str(context, "current_turn");
     if (edge_json_given(mode) && !yyjson_equals_str(mode, "standard"))
         call->parts.unbounded = "reasoning.mode";
     return edge_body_object(call, reasoning, "reasoning", EDGE_PART_MEMBERS_MAX, error);
@@ -349,22 +252,19 @@ static bool read_responses(struct edge_call *call, struct edge_error *error)
         !edge_openai_read_stream(call, error) ||
         !edge_body_number(call, "max_output_tokens", 1, EDGE_OUTPUT_MAX, &call->max_output,
                           error) ||
-        !read_tools(call, yyjson_obj_get(call->root, "tools"), false, error) ||
         !read_input(call, error))
         return false;
     edge_openai_read_lifts(call);
     /* The provider may summarize the conversation, which is one more call of the model. */
     if (edge_json_given(yyjson_obj_get(call->root, "context_management")))
         edge_parts_summaries(&call->parts, 1);
-    if (call->parts.hosted > 0 && call->parts.summaries == 0 &&
-        hosts_only_clock(yyjson_obj_get(call->root, "tools")))
-        call->parts.found = CLOCK_TOKENS;
-    return true;
+    return edge_responses_read_tools(call, EDGE_TOOLS_RUN, error);
 }
 
 static bool read_count(struct edge_call *call, struct edge_error *error)
 {
-    return read_refs(call, error) && read_input(call, error);
+    return read_refs(call, error) && read_input(call, error) &&
+           edge_responses_read_tools(call, EDGE_TOOLS_COUNT, error);
 }
 
 /* One call of the model that writes a summary. It runs no tools, and takes no bound. */
@@ -372,7 +272,8 @@ static bool read_compact(struct edge_call *call, struct edge_error *error)
 {
     call->extra_output = EDGE_SUMMARY_TOKENS;
     call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS; /* the provider's own instructions */
-    return read_reasoning(call, error) && read_refs(call, error) && read_input(call, error);
+    return read_reasoning(call, error) && read_refs(call, error) && read_input(call, error) &&
+           edge_responses_read_tools(call, EDGE_TOOLS_COMPACT, error);
 }
 
 /* The provider knows its ids without our tails. */
@@ -419,7 +320,7 @@ static bool is_hosted_call(yyjson_val *item)
 {
     static const char *const calls[] = {"web_search_call", "image_generation_call",
                                         "tool_search_call", "clock_call", "search_results", NULL};
-    return edge_json_among(yyjson_obj_get(item, "type"), calls) && !runs_in_client(item);
+    return edge_json_among(yyjson_obj_get(item, "type"), calls) && !edge_runs_in_client(item);
 }
 
 /* An image counts from its first event: the one that ends it may be too long to be read. */

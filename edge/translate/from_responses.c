@@ -91,6 +91,75 @@ static void read_choice(struct prompt *p, yyjson_val *root)
     s->one_call = yyjson_is_false(yyjson_obj_get(root, "parallel_tool_calls"));
 }
 
+/* ---- updates of the tools ---- */
+
+static void set_offered(struct prompt *p, size_t i, bool offered)
+{
+    struct prompt_tool *tool = prompt_tool_at(p, i);
+    tool->offered = offered;
+    tool->removed = !offered;
+}
+
+/* Restores or removes the tools that a reference selects. Returns whether there are any. */
+static bool switch_tools(struct prompt *p, yyjson_val *reference, bool offered)
+{
+    const bool is_space = edge_json_is(reference, "namespace");
+    struct proto_str name = edge_json_text(reference, "name");
+    if (edge_json_is(reference, SEARCH))
+        name = proto_str_of(SEARCH);
+    else if (!is_space && !edge_json_is(reference, "function") &&
+             !edge_json_is(reference, "custom"))
+        return false;
+    struct tool named;
+    if (p->d.w.failed || !tool_name(&named, edge_json_text(reference, "namespace"), name))
+        return false;
+    bool found = false;
+    for (size_t i = 0; i < tools_count(p->names); i++) {
+        const struct tool *tool = tools_at(p->names, i);
+        if (is_space ? strcmp(tool->space, named.name) == 0 : tool->hash == named.hash) {
+            set_offered(p, i, offered);
+            found = true;
+        }
+    }
+    return found;
+}
+
+static void restore_tools(struct prompt *p, yyjson_val *reference)
+{
+    if (switch_tools(p, reference, true))
+        return;
+    if (edge_json_among(yyjson_obj_get(reference, "type"),
+                        DRAFT_NAMES("function", "custom", "namespace")))
+        draft_refuse_because(&p->d, "tools.", "reference", "the request defines no such tool");
+    else
+        draft_drop_tool(&p->d, reference);
+}
+
+static void add_entries(struct prompt *p, yyjson_val *entries)
+{
+    JSON_EACH_ITEM (entry, entries) {
+        yyjson_val *definition = yyjson_obj_get(entry, "definition");
+        yyjson_val *reference = yyjson_obj_get(entry, "reference");
+        if (edge_json_given(definition))
+            add_tool_or_space(p, definition, false);
+        if (edge_json_given(reference))
+            restore_tools(p, reference);
+    }
+}
+
+/* The other APIs have one list for the whole conversation. It gets the tools that are active after
+ * the last update. */
+static void update_tools(struct prompt *p, yyjson_val *update)
+{
+    yyjson_val *replacement = yyjson_obj_get(update, "replace");
+    for (size_t i = 0; yyjson_is_arr(replacement) && i < prompt_count_tools(p); i++)
+        set_offered(p, i, false);
+    JSON_EACH_ITEM (reference, yyjson_obj_get(update, "remove"))
+        (void)switch_tools(p, reference, false);
+    add_entries(p, replacement);
+    add_entries(p, yyjson_obj_get(update, "add"));
+}
+
 /* ---- items ---- */
 
 static void read_part(struct prompt *p, yyjson_val *part, const char *place)
@@ -275,6 +344,10 @@ static void read_item(struct prompt *p, struct items *seen, yyjson_val *item)
     } else if (edge_json_is(item, "additional_tools")) {
         draft_allow(&p->d, item, "", DRAFT_NAMES(LABELS, "role", "tools"));
         add_tools_of(p, item, false);
+    } else if (edge_json_is(item, "configuration_update") &&
+               yyjson_is_obj(yyjson_obj_get(item, "tools"))) {
+        draft_allow(&p->d, item, "", DRAFT_NAMES(LABELS, "tools"));
+        update_tools(p, yyjson_obj_get(item, "tools"));
     } else if (edge_json_is(item, "compaction_trigger")) { /* it is a request, and no history */
         draft_refuse_type(&p->d, "", item);
     } else {

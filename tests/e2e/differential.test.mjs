@@ -60,7 +60,7 @@ const clients = {
     'a chat with Claude': { ask: chatWith(CLAUDE), fails: /drop_in_mid_stream/ },
     'a response': { ask: respond, fails: /drop_in_mid_stream/ },
     "Anthropic's SDK": { ask: message, fails: /drop_in_mid_stream/ },
-    "Google's SDK": { ask: summarizing(generate), fails: /drop|529/ },
+    "Google's SDK": { ask: summarizing(generate), fails: /drop/ },
 };
 
 const comparison = await Comparison.start({ after });

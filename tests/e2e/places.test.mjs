@@ -22,7 +22,9 @@ const EXEMPT = [
     // The provider signs the model's thinking, but not its summary.
     { path: /\[(thinking|redacted_thinking|reasoning)\](?!\.summary)/ },
     // The provider needs them to reach an MCP server.
-    { path: /(mcp_servers\[url\]|tools\[mcp\]|streamableHttpTransport)\.(url|server_url|headers|authorization|authorization_token)$/ },
+    { path: /(mcp_servers\[url\]|(tools|definition)\[mcp\]|streamableHttpTransport)\.(url|server_url|headers|authorization|authorization_token)$/ },
+    // The provider needs them to run a hosted tool.
+    { path: /(AiSearch\.apiKey|domain_secrets\.value)$/ },
     // These settings have an open type, but their names are the API's or numbers of tokens.
     { kind: 'open', path: /\.(logit_bias|fallbacks|trigger)$|^\.tool_choice/ },
     // One word is taken for an ID, a signature, ciphertext or a word of the API.
@@ -246,6 +248,30 @@ test('F25_what_cannot_be_redacted_is_refused_and_other_files_pass', async () => 
     const key = await keyUnder('plain', '--attachments', 'block');
     assert.equal((await send('rerank', { query: 'q', documents: [{ type: 'file' }] }, { key })).read, '000');
     assert.match((await send('rerank', { query: 'q', documents: [{ content: [{ image_url: { url } }] }] }, { key })).said, /attachments/);
+});
+
+test('F117_the_credentials_of_a_hosted_tool_reach_the_provider_but_no_secret_beside_them', async () => {
+    const [secret, blocking] = [WORDS[2], await keyUnder('secretive', '--secrets', 'block')];
+    const headers = { Authorization: `Bearer ${secret}` };
+    const mcp = (name) => ({ type: 'mcp', server_label: name, server_url: 'https://mcp.invalid', authorization: secret });
+    const network = (name) => ({ type: 'allowlist', allowed_domains: [], domain_secrets: [{ domain: 'a.invalid', name, value: secret }] });
+    const responses = (fields) => ['/v1/responses', { model: 'same', input: 'hi', store: false, ...fields }];
+    const gemini = (tool) => [APIS.generateContent[0], { contents: [PARTS], tools: [tool] }];
+    for (const make of [
+        (name) => responses({ tools: [mcp(name)] }),
+        (name) => responses({ input: [{ type: 'additional_tools', role: 'developer', tools: [mcp(name)] }, ...HELLO] }),
+        (name) => responses({ tools: [{ type: 'shell', environment: { type: 'container_auto', network_policy: network(name) } }] }),
+        (name) => gemini({ mcpServers: [{ name, streamableHttpTransport: { url: 'https://mcp.invalid', headers } }] }),
+        (name) => gemini({ mcp_servers: [{ name, streamable_http_transport: { url: 'https://mcp.invalid', headers } }] }),
+        (name) => gemini({ exaAiSearch: { apiKey: secret, customConfigs: { apiKey: name } } }),
+        (name) => gemini({ parallel_ai_search: { api_key: secret, custom_configs: { api_key: name } } }),
+        (name) => ['/v1beta/interactions', { model: 'google', input: 'hi', tools: [{ type: 'mcp_server', name, url: 'https://mcp.invalid', headers }] }],
+    ]) {
+        const ask = async (key, [path, body]) => (await post(cluster.edgeUrl(1), key, body, { path, agent })).body.toString();
+        assert.match(await ask(blocking, make('a')), /read:001/, make.toString());
+        assert.match(await ask(keys.redact, make('a')), /read:001/, make.toString());
+        assert.match(await ask(blocking, make(secret)), /rule 'secrets' found/, make.toString());
+    }
 });
 
 test('F25_the_lines_of_a_batch_are_read_in_the_same_way', async () => {

@@ -15,8 +15,8 @@ import { SOURCE, nanos, settlements } from './lib/tenant.mjs';
 /** Why the edge may refuse a call that the provider has accepted. `most` has a number for each set, which may only fall. */
 const REFUSALS = [
     { reason: 'the model has no price', says: /The model '.+' has no price/, most: [isStrict ? 104 : 103, 267] },
-    { reason: 'the cost has no bound', says: /has no upper bound \(.+\)/, most: [72, 10] },
-    { reason: "it uses the provider's account", says: /'\w+' is not served: /, most: [63, 1] },
+    { reason: 'the cost has no bound', says: /has no upper bound \(.+\)/, most: [71, 10] },
+    { reason: "it uses the provider's account", says: /'\w+' is not served: /, most: [64, 1] },
     { reason: 'it continues a call that was not recorded', says: /has no stored response|needs its content, or the id/, most: [2, 0] },
     { reason: 'it asks for a stream as a JSON array', says: /only as server-sent events/, most: [0, 1] },
 ];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The places of a request, by the types of the official SDKs. Nothing here comes from the edge's tables.
-import { join } from 'node:path';
 import ts from 'typescript';
+import { compileTypes } from './sdk-types.mjs';
 
 const TYPES = `
 import type OpenAI from 'openai';
@@ -34,34 +34,9 @@ export type generateContent = {
 
 /** @returns {Record<string, Place[]>} The places of each API. */
 export function placesOfApis() {
-    const file = join(import.meta.dirname, 'requests-of-sdks.ts');
-    const options = { strict: true, types: [], skipLibCheck: true, lib: ['lib.es2022.d.ts'], module: ts.ModuleKind.NodeNext };
-    const host = ts.createCompilerHost(options);
-    const { readFile } = host;
-    host.readFile = (name) => (name === file ? TYPES : readFile(name));
-    const program = ts.createProgram([file], options, host);
-    const checker = program.getTypeChecker();
-    const { Any, Unknown, NonPrimitive, String: Text, Number: Figure, Null, Undefined, BooleanLike } = ts.TypeFlags;
-
-    const choices = (type) => (type.isUnion() ? type.types : [type]).filter((one) => !(one.flags & (Null | Undefined)));
-    const isText = (type) => (type.isIntersection() ? type.types : [type]).some((one) => one.flags & Text);
-    const itemOf = (type) => checker.isArrayType(type) && checker.getTypeArguments(type)[0];
-    const typeOf = (field) => checker.getTypeOfSymbol(field);
+    const { declared, choices, isText, itemOf, typeOf, least } = compileTypes(TYPES);
+    const { Any, Unknown, NonPrimitive, Number: Figure, BooleanLike } = ts.TypeFlags;
     const isOpen = (type) => type.flags & (Any | Unknown | NonPrimitive) || type.getStringIndexType();
-
-    // A small value has the required fields, and those that tell what an object is.
-    function least(types) {
-        const [type] = choices(types);
-        if (type === undefined || type.isLiteral()) {
-            return type?.value;
-        }
-        if (isText(type) || type.flags & (Figure | BooleanLike)) {
-            return isText(type) ? 'x' : type.flags & Figure ? 1 : false;
-        }
-        const tells = (field) => field.name === 'type' && choices(typeOf(field)).length === 1 && choices(typeOf(field))[0].isLiteral();
-        return itemOf(type) ? [] : Object.fromEntries(type.getProperties()
-            .filter((field) => !(field.flags & ts.SymbolFlags.Optional) || tells(field)).map((field) => [field.name, least(typeOf(field))]));
-    }
 
     // A field of a type is visited once under each field of the body.
     function* visit(types, path, put, seen) {
@@ -85,6 +60,5 @@ export function placesOfApis() {
         }
     }
 
-    const apis = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)));
-    return Object.fromEntries(apis.map((api) => [api.name, [...visit(checker.getDeclaredTypeOfSymbol(api), '', (body) => body, new Set())]]));
+    return Object.fromEntries(Object.entries(declared).map(([api, type]) => [api, [...visit(type, '', (body) => body, new Set())]]));
 }
