@@ -140,6 +140,10 @@ static uint64_t mark_of(const struct proto_rules_row *rules, const struct edge_p
         proto_sha256_add(&h, settings, sizeof settings);
         proto_sha256_add(&h, rail->action, sizeof rail->action);
         add_counted(&h, rules->guardrails.e[i].word_list);
+        /* Stored files carry the mark, so it stays the same for the implied value. */
+        const uint8_t whole = (uint8_t)rail->whole_request;
+        if (whole != proto_whole_request_implied(rail->where, rail->action[PROTO_DETECTOR_pii]))
+            proto_sha256_add(&h, &whole, sizeof whole);
     }
     proto_sha256_out(&h, &hash);
     return base_get_le(hash.b, sizeof(uint64_t));
@@ -270,7 +274,7 @@ static bool admit(struct batch_job *j)
         edge_key_tell_stop(j->ctx->config, j->request.http, j->who.stops_us);
     j->has_quota = ledger_client_level(j->ctx->ledger) >= PROTO_LEVEL_OWN_BATCHES;
     j->member = j->has_quota ? j->who.member : 0;
-    http_request_vouch(j->request.http);
+    http_request_vouch(j->request.http, &j->who.org);
     http_claim_assign(&j->claim, &j->who.org, j->request.caller);
     http_claim_assign_to(http_request_claim(j->request.http), j->claim.org, j->claim.key);
     if (!batch_job_fits(j, 0))

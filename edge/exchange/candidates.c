@@ -136,7 +136,7 @@ static enum exchange_state bounded(struct edge_exchange *x, bool ok)
             edge_call_close(&x->request.call);
             return exchange_estimate(x);
         }
-        event.sized.awaits_notes = x->turns.is_tentative;
+        event.sized.awaits_notes = x->turns.is_tentative || exchange_awaits_judgement(&x->count_gate);
     }
     const enum edge_action_kind action = exchange_tell(x, &event).kind;
     if (action == EDGE_DO_size)
@@ -292,6 +292,7 @@ enum exchange_state exchange_estimate(struct edge_exchange *x)
         exchange_blame_ledger(x, LEDGER_UNAVAILABLE);
         return EX_DONE;
     }
+    exchange_set_count_gate(x);
     return check_others(x);
 }
 

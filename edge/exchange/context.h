@@ -12,6 +12,7 @@
 #include "edge/exchange/checker.h"
 #include "edge/exchange/generation.h"
 #include "edge/exchange/pace.h"
+#include "edge/exchange/reserve/futile_counts.h"
 #include "edge/exchange/reserve/topup.h"
 #include "edge/fetch/fetch.h"
 #include "edge/guard/recall.h"
@@ -57,6 +58,7 @@ struct edge_context {
     unsigned n_lingering;         /* of them, those whose calls go on without a client */
     unsigned n_waiting;           /* of them, those that wait for memory */
     unsigned n_queued;            /* of them, those that wait for open holds */
+    unsigned n_seated;            /* of them, those that may wait for open holds (queue.c) */
     struct edge_wait_list wait_lists[EDGE_WAIT_LISTS]; /* their queues (wait.h) */
     bool draining;            /* The edge was told to stop. */
     bool cuts;                /* Its time for that is over, so no call may go to a provider. */
@@ -69,6 +71,7 @@ struct edge_context {
     unsigned n_workers;
     struct edge_tallies tallies;
     struct edge_topups topups;
+    struct edge_futile_counts futile_counts;
     struct edge_pace slow_checks, listings;
     /* When the ledger was last asked about a key (permit.c). A key that loses its place is asked again. */
     struct edge_permit {

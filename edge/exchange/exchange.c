@@ -312,6 +312,8 @@ static void move(struct edge_exchange *x, enum exchange_state next)
         exchange_topup_forget(&x->refusal.topup);
     if (x->wait.queue != NULL && next > EX_TOPUP)
         exchange_leave_queue(&x->wait, x->ctx);
+    if (x->wait.has_seat && (next == EX_FORWARD || next == EX_DONE))
+        exchange_give_up_seat(x);
     x->state = next;
     x->until_ms = 0;
 }
@@ -353,6 +355,8 @@ static enum exchange_state enter(struct edge_exchange *x)
     case EX_DELAY:
         return exchange_delay(x);
     default: /* EX_DONE */
+        if (x->money.counts.n > 0 && x->plan.tries == 0)
+            exchange_note_futile_count(x);
         exchange_recall_failure(x);
         exchange_recall_outage(x);
         exchange_answer(x);

@@ -10,6 +10,7 @@
 
 #include "edge/dialect/pieces.h"
 #include "edge/exchange/aside.h"
+#include "edge/exchange/count_gate.h"
 #include "edge/exchange/error.h"
 #include "edge/exchange/estimate.h"
 #include "edge/exchange/guard.h"
@@ -72,6 +73,7 @@ struct edge_exchange {
     bool wants_format;           /* The translated call has an output format. */
     struct edge_betas betas;
     struct exchange_counter counter;
+    struct exchange_count_gate count_gate;
     struct exchange_estimate estimate;
     struct exchange_turns turns;
     /* its reserve */
@@ -111,6 +113,7 @@ static inline struct edge_try exchange_try(const struct edge_exchange *x)
     struct edge_count count = {0};
     if (x->money.counts.n > 0)
         count = edge_counts_of(&x->money.counts, x->request.route, &x->request.call);
+    count.asked |= x->count_gate.is_closed;
     return (struct edge_try){
         .call = &x->request.call,
         .route = x->request.route,

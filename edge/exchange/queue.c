@@ -1,14 +1,58 @@
 /* SPDX-License-Identifier: Apache-2.0
  * EX_WAIT: only open holds keep the call out, so it waits in a queue (reserve/wait.h).
+ *
+ * A waiting call keeps its connection, so it needs a *seat*. It keeps that seat through all queues
+ * and counts, until it is sent or ends. Some of a worker's connections are never seats. If F seats are
+ * free, a key with its children may have KEY_TIMES * F of them, and an org ORG_TIMES * F. So a lone
+ * key gets 70% of the connections, and the last seats go to keys that have few.
  */
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/exchange/translate.h"
 #include "proto/http/request.h"
 
+#include <sys/param.h>
+
 /* Waiting calls leave this part of the worker's memory free in their key's share, for calls that can
  * run. */
 enum { SPARE_MEMORY_PART = 32 };
+/* They leave this part of the worker's connections to such calls. */
+enum { SPARE_CONNECTIONS_PART = 8 };
+enum { KEY_TIMES = 4, ORG_TIMES = 8 };
+
+/* A connection that a running call uses is no free seat. */
+static int64_t free_seats(const struct edge_context *ctx)
+{
+    const int64_t connections = ctx->config->connections;
+    const int64_t seats = connections - connections / SPARE_CONNECTIONS_PART;
+    const int64_t in_use = ctx->n_exchanges - ctx->n_lingering;
+    return MIN(seats - ctx->n_seated, connections - in_use);
+}
+
+static bool take_seat(struct edge_exchange *x)
+{
+    struct http_owner *key = x->room.claim.key, *org = x->room.claim.org;
+    if (x->wait.has_seat)
+        return true;
+    const int64_t free = free_seats(x->ctx);
+    x->wait.lacked_seat = key == NULL || org == NULL || key->seated >= KEY_TIMES * free ||
+                          org->seated >= ORG_TIMES * free;
+    if (x->wait.lacked_seat)
+        return false;
+    key->seated++;
+    org->seated++;
+    x->ctx->n_seated++;
+    x->wait.has_seat = true;
+    return true;
+}
+
+void exchange_give_up_seat(struct edge_exchange *x)
+{
+    x->room.claim.key->seated--;
+    x->room.claim.org->seated--;
+    x->ctx->n_seated--;
+    x->wait.has_seat = false;
+}
 
 /* A refusal for money shows that the key is valid, so the call counts in its org's share. */
 static bool has_memory(struct edge_exchange *x, const struct proto_uuid *org)
@@ -17,7 +61,7 @@ static bool has_memory(struct edge_exchange *x, const struct proto_uuid *org)
     const struct http_claim *claim = &x->room.claim;
     edge_keys_accepted(x->ctx->keys, &x->request.cred, org, uv_now(x->ctx->loop));
     if (!x->is_trial)
-        http_request_vouch(x->request.http);
+        http_request_vouch(x->request.http, org);
     if (!exchange_move_room(x, org))
         return false;
     return !memory->scarce ||
@@ -28,7 +72,7 @@ bool exchange_queue(struct edge_exchange *x, const struct proto_result *r)
 {
     const struct proto_uuid *org =
         x->error.has_budget ? &r->body.refused.org : &r->body.short_of.org;
-    if (!exchange_may_queue(x) || (x->wait.queue == NULL && !has_memory(x, org)))
+    if (!exchange_may_queue(x) || (x->wait.queue == NULL && !has_memory(x, org)) || !take_seat(x))
         return false;
     x->wait.call = x;
     x->wait.caller = x->request.caller;

@@ -100,17 +100,29 @@ static bool lacked_notes(const struct edge_exchange *x, const struct proto_resul
     return is_tentative(x, r);
 }
 
+/* Returns whether the refusal has judged a call at the closed gate, which must then ask again. */
+static bool judge_count(struct edge_exchange *x, const struct proto_result *r)
+{
+    if (is_limited_by_size(r))
+        return exchange_hopes_for_count(x);
+    if (!exchange_awaits_judgement(&x->count_gate) || !is_tentative(x, r))
+        return false;
+    exchange_judge_count(x, r);
+    return true;
+}
+
 /* x->error tells the refusal `r`. Follows the first remedy that the call can use. */
 static enum exchange_state remedy(struct edge_exchange *x, const struct proto_result *r)
 {
 #define X(name) #name,
     static const char *const names[] = {EDGE_REMEDIES(X)};
 #undef X
+    const bool judges = judge_count(x, r);
     const struct edge_denial denial = {.result = r,
                                        .error = &x->error,
                                        .failed_before = x->plan.failure != NULL,
                                        .guard_refuses = exchange_guard_refuses(x),
-                                       .lacked_notes = lacked_notes(x, r)};
+                                       .lacked_notes = judges || lacked_notes(x, r)};
     x->turns.is_tentative = false;
     x->turns.was_refused = true;
     edge_call_close(&x->request.call);
@@ -151,7 +163,9 @@ static void advise(const struct edge_exchange *x, const struct proto_result *r,
                                           .request = &x->request,
                                           .error = error,
                                           .raised = x->money.raised,
-                                          .holds_window_for_id = exchange_holds_window_for_id(x)};
+                                          .holds_window_for_id = exchange_holds_window_for_id(x),
+                                          .lacked_seat = x->wait.lacked_seat,
+                                          .lacked_count = x->count_gate.is_closed};
     exchange_advise(&call, r);
 }
 
@@ -304,10 +318,12 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     const struct proto_reserved *r = &a->result->body.reserved;
     edge_keys_accepted(x->ctx->keys, &x->request.cred, &r->org, uv_now(x->ctx->loop));
     if (!x->is_trial)
-        http_request_vouch(x->request.http);
+        http_request_vouch(x->request.http, &r->org);
     if (r->stops_us != 0)
         edge_key_tell_stop(x->ctx->config, x->request.http, r->stops_us);
     exchange_new_hold(x);
+    const bool lacked_count = r->candidate != 0 && exchange_hopes_for_count(x);
+    x->count_gate.is_closed = false;
     if (r->leased)
         exchange_begin_lease(&x->lease, uv_now(x->ctx->loop));
     x->permit.asked_ms = uv_now(x->ctx->loop);
@@ -326,7 +342,9 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
             (struct exchange_budget){true, r->wider_limit, r->wider_left, r->wider_reset_us};
     x->limits.window = r->window;
     x->hold.index = a->index;
-    const struct edge_grant grant = {r->amount, r->most, r->without_fee, take_notes(x, r)};
+    struct edge_grant grant = {r->amount, r->most, r->without_fee, take_notes(x, r)};
+    if (lacked_count)
+        grant.excess = EDGE_EXCESS_DOWNGRADED;
     const bool taken = exchange_take_model(x, r->candidate);
     /* The cheaper model has notes of its own. */
     if (r->candidate != 0 && grant.excess == EDGE_EXCESS_NONE)

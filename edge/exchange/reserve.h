@@ -29,6 +29,8 @@ enum exchange_state exchange_topped_up(struct edge_exchange *x, const struct pro
 /* queue.c */
 /* x->error tells the refusal `r` by open holds. Returns whether the call has a place in a queue. */
 bool exchange_queue(struct edge_exchange *x, const struct proto_result *r);
+/* The call has a seat, and is sent or ends. */
+void exchange_give_up_seat(struct edge_exchange *x);
 enum exchange_state exchange_wait(struct edge_exchange *x);
 /* Ends EX_WAIT, because it is the call's turn or its time is up. */
 enum exchange_state exchange_end_queueing(struct edge_exchange *x, enum edge_event_kind why);

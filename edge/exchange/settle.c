@@ -20,6 +20,15 @@ static bool is_replaced(const struct edge_exchange *x)
     return x->money.state == EDGE_IS_replacing;
 }
 
+/* The reserve that replaces a hold may be refused for money. So the call returns its places in the
+ * rate limits, and that reserve takes new ones. A call keeps its places if a provider has seen it,
+ * or if its client has left: otherwise nothing would bound the counts of calls that are cancelled. */
+static bool returns_places(const struct edge_exchange *x)
+{
+    return is_replaced(x) && x->plan.tries == 0 && !x->client_gone &&
+           ledger_client_level(x->ctx->ledger) >= PROTO_LEVEL_RATE_PLACES;
+}
+
 /* If the next reserve is refused, the client gets no receipt for this hold. */
 static void forget_hold(struct edge_exchange *x)
 {
@@ -131,6 +140,8 @@ enum exchange_state exchange_release(struct edge_exchange *x, edge_settlement_do
         (struct proto_release){.hold = x->reserve.id, .token = x->reserve.token};
     if (x->money.bound.for_count && is_replaced(x))
         r.command.body.release.reason = PROTO_RELEASE_COUNT;
+    if (returns_places(x))
+        r.command.body.release.reason |= PROTO_RELEASE_UNSENT;
     edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_RELEASED);
     return start(x, &r, on_settled);
 }

@@ -25,7 +25,8 @@ static void publish(const struct edge_exchange *x, const struct exchange_size *s
     uint8_t sealed[PROTO_MAX_turn_put][PROTO_TURN_SEALED];
     struct proto_turn_request request = {.puts.n = (uint32_t)n, .owner = exchange_turns_owner(x)};
     for (size_t i = 0; i < n; i++) {
-        const struct proto_turn_note note = {.billed = sizes[i].context};
+        const struct proto_turn_note note = {.billed = sizes[i].context,
+                                             .steering = sizes[i].history};
         struct proto_turn_put *put = &request.puts.e[i];
         put->name = edge_turn_name(keys_of(x), sizes[i].tag);
         edge_turn_seal(keys_of(x), &put->name, &note, sealed[i]);
@@ -84,7 +85,9 @@ static uint32_t take_rows(struct lookup *q, struct proto_answer *answer)
         if (i == q->request.names.n)
             return 0;
         if (edge_turn_open(keys, &row.name, row.sealed, &note))
-            exchange_size_keep(q->x, (struct exchange_size){q->tags[q->next + i], note.billed});
+            exchange_size_keep(q->x, (struct exchange_size){.tag = q->tags[q->next + i],
+                                                            .context = note.billed,
+                                                            .history = (uint32_t)note.steering});
         i++;
     }
     q->next += i;

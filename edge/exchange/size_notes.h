@@ -2,6 +2,9 @@
  * Shares the sizes of stored responses (stored_size.h) with other edges, as turn notes (turns.h).
  * A size comes from the provider's report, and is as true at one edge as at another. So both
  * ceilings use these notes, and a size from a note enters the edge's own table.
+ *
+ * A note has the size's context in `billed`, and its history in `steering`. An edge of an earlier
+ * release would reject a note with a further field.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_SIZE_NOTES_H
 #define HOLDFAST_EDGE_EXCHANGE_SIZE_NOTES_H

@@ -13,9 +13,12 @@
  * child key it covers that child, which can use only its own ids.
  *
  * A second form of the tail, with another tag, also carries a bound of the stored context under the
- * MAC (stored_size.h).
+ * MAC (stored_context.h).
  *
  * An item that comes back with its content only loses its tail. It can go to any provider.
+ *
+ * The provider keeps a tool's container even if it does not store the response. The items of such a
+ * response have no tails, so the container's id gets one.
  *
  * Gemini's interactions (previous_interaction_id) are treated in the same way, but have no items.
  */
@@ -35,6 +38,7 @@
 #include "proto/text/printed.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 enum {
     MAC_BYTES = 12, /* a tail with a context gives the first of them to that */
@@ -193,8 +197,10 @@ static bool owns_items(struct edge_exchange *x)
     bool ok = exchange_open_call(x);
     yyjson_val *input = yyjson_obj_get(call->root, "input");
     JSON_EACH_ITEM (item, input) {
-        const struct proto_str id = edge_json_str(yyjson_obj_get(item, "id"));
-        if (ok && edge_item_is_kept(item) && !owns(x, id))
+        const bool is_kept = edge_item_is_kept(item);
+        const struct proto_str id =
+            edge_json_str(is_kept ? yyjson_obj_get(item, "id") : edge_item_container(item));
+        if (ok && (is_kept || edge_id_tail(id) != NULL) && !owns(x, id))
             ok = miss_item(x, id.p);
     }
     edge_call_close(call);
@@ -279,6 +285,7 @@ struct signing {
     const struct edge_exchange *x;
     struct edge_edits edits;
     uint32_t context;
+    struct base_buf named; /* A sorted proto_str for each id of the request. Its tail follows it. */
 };
 
 /* The tail with which the text names this id; NULL: it does not. */
@@ -290,17 +297,55 @@ static const char *tail_in(struct proto_str text, struct proto_str id)
     return edge_id_tail((struct proto_str){at, id.n + EDGE_STORED_TAIL});
 }
 
-/* An id that the request has named keeps its tail. A stream's events are too many to search the
- * request for each. A call that lingers has neither a client nor its body. */
-static const char *named_tail(const struct edge_exchange *x, struct proto_str id)
+static int compare_ids(const void *left, const void *right)
 {
-    const struct edge_call *call = &x->request.call;
+    const struct proto_str *a = left;
+    const struct proto_str *b = right;
+    if (a->n != b->n)
+        return a->n < b->n ? -1 : 1;
+    return memcmp(a->p, b->p, a->n);
+}
+
+/* If memory runs out, some ids get new tails, which are valid, too. */
+static void add_named(void *named, const char *text, struct edge_span at)
+{
+    struct proto_str id = {text + at.at, (uint32_t)(at.end - at.at)};
+    if (edge_id_tail(id) == NULL)
+        return;
+    id.n -= EDGE_STORED_TAIL;
+    if (base_buf_add(named, &id, sizeof id) < 0)
+        base_buf_close(named);
+}
+
+static size_t named_count(const struct signing *s)
+{
+    return base_buf_len(&s->named) / sizeof(struct proto_str);
+}
+
+/* A stream's events are too many to read the request for each. A call that lingers has neither a
+ * client nor its body. */
+static void collect_named(struct signing *s)
+{
+    const struct edge_call *call = &s->x->request.call;
+    if (call->kept_item[0] == '\0' || s->x->reply.mode == RELAY_STREAM || exchange_lingers(s->x))
+        return;
+    edge_ids_of_request(call->body, call->body_len, add_named, &s->named);
+    if (named_count(s) > 0)
+        qsort(s->named.base, named_count(s), sizeof(struct proto_str), compare_ids);
+}
+
+/* An id that the request has named keeps its tail. */
+static const char *named_tail(const struct signing *s, struct proto_str id)
+{
+    const struct edge_call *call = &s->x->request.call;
     if (strlen(call->previous) == id.n + EDGE_STORED_TAIL &&
         memcmp(call->previous, id.p, id.n) == 0)
         return call->previous + id.n;
-    if (call->kept_item[0] == '\0' || x->reply.mode == RELAY_STREAM || exchange_lingers(x))
+    if (named_count(s) == 0)
         return NULL;
-    return tail_in((struct proto_str){call->body, (uint32_t)call->body_len}, id);
+    const struct proto_str *found =
+        bsearch(&id, s->named.base, named_count(s), sizeof id, compare_ids);
+    return found != NULL ? found->p + found->n : NULL;
 }
 
 static void add_tail(struct signing *s, const char *text, struct edge_span at, uint32_t context)
@@ -308,7 +353,7 @@ static void add_tail(struct signing *s, const char *text, struct edge_span at, u
     char tail[EDGE_STORED_TAIL + 1] = "";
     const struct proto_str id = {text + at.at, (uint32_t)(at.end - at.at)};
     const char *secret = edge_provider_signer(s->x->request.route->provider, 0);
-    const char *named = named_tail(s->x, id);
+    const char *named = named_tail(s, id);
     if (named != NULL)
         memcpy(tail, named, EDGE_STORED_TAIL);
     else if (!write_tail(s->x, secret, id, context, tail))
@@ -338,33 +383,59 @@ static void restore_compared(void *arg, const char *text, struct edge_span at)
         edge_edits_put(&s->edits, (struct edge_span){at.end, at.end}, tail);
 }
 
+static void sign_ids(struct signing *s, const char *text, size_t n, bool event)
+{
+    const struct edge_call *call = &s->x->request.call;
+    collect_named(s);
+    edge_ids_of_answer(text, n, event, sign_id, s);
+    if (call->previous[0] != '\0')
+        edge_previous_of_answer(call->dialect->previous_field, text, n, event, sign_previous, s);
+    if (call->compared[0] != '\0')
+        edge_compared_of_answer(text, n, event, restore_compared, s);
+    base_buf_close(&s->named);
+}
+
 /* Writes the text with its tails. `out` stays empty if there are none, or memory ran out. */
 static void sign(struct edge_exchange *x, const char *text, size_t n, struct base_buf *out)
 {
     const bool event = x->reply.mode == RELAY_STREAM;
     struct signing s = {.x = x, .context = exchange_answer_context(x)};
     edge_edits_init(&s.edits, out);
-    edge_ids_of_answer(text, n, event, sign_id, &s);
-    if (x->request.call.previous[0] != '\0')
-        edge_previous_of_answer(x->request.call.dialect->previous_field, text, n, event,
-                                sign_previous, &s);
-    if (x->request.call.compared[0] != '\0')
-        edge_compared_of_answer(text, n, event, restore_compared, &s);
+    if (x->reply.meter.stored)
+        sign_ids(&s, text, n, event);
+    else
+        edge_containers_of_answer(text, n, event, sign_id, &s);
     if (edge_edits_apply(&s.edits, text, n) < 0)
         base_buf_clear(out);
     exchange_sizes_learn(x, edge_buf_str(out));
 }
 
+/* Returns whether the text is a JSON object that may have something to sign. */
+static bool needs_signing(const struct edge_exchange *x, const char *text, size_t n)
+{
+    static const char field[] = "\"container_id\"";
+    const struct edge_dialect *dialect = x->request.call.dialect;
+    if (x->reply.meter.stored)
+        return true;
+    if (dialect->schema != EDGE_SCHEMA_RESPONSES || dialect != x->upstream || n == 0 ||
+        memmem(text, n, field, strlen(field)) == NULL)
+        return false;
+    yyjson_doc *doc = edge_json_parse(text, n);
+    const bool is_object = yyjson_is_obj(yyjson_doc_get_root(doc));
+    yyjson_doc_free(doc);
+    return is_object;
+}
+
 void exchange_sign_event(struct edge_exchange *x, const char *data, size_t n)
 {
-    if (x->reply.meter.stored)
+    if (needs_signing(x, data, n))
         sign(x, data, n, &x->reply.sse.edited);
 }
 
 void exchange_sign_answer(struct edge_exchange *x)
 {
     struct base_buf out;
-    if (!x->reply.meter.stored)
+    if (!needs_signing(x, base_buf_at(&x->reply.answer), base_buf_len(&x->reply.answer)))
         return;
     base_buf_init(&out, EDGE_ANSWER_MAX);
     sign(x, base_buf_at(&x->reply.answer), base_buf_len(&x->reply.answer), &out);

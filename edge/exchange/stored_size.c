@@ -9,64 +9,14 @@
 
 #include <sys/param.h>
 
-enum {
-    MODEL_BITS = 10,              /* The other bits of a context count its tokens. */
-    CONTEXT_TOKENS_MAX = 4194303, /* So many tokens stand for a context without a bound. */
-    OTHER_MODEL_FACTOR = 4,       /* Another model may cut the same text into more tokens. */
-    /* The lowest of the model's bits is a flag, whose meaning depends on the API. */
-    ALL_TURNS_BIT = 1, /* The response has had all earlier reasoning. */
-    SEARCH_BIT = 1,    /* The interaction could use Google's Search. */
-    MAPS_BIT = 2,      /* The same for Maps. Only a context without a bound has this flag. */
-    /* Such a context needs no model, so its other bits can have a rough size. 0: it is unknown. */
-    ROUGH_SHIFT = 2,
-    ROUGH_MAX = (1 << (MODEL_BITS - ROUGH_SHIFT)) - 1,
-    ROUGH_UNIT_TOKENS = 1024,
-};
-_Static_assert(CONTEXT_TOKENS_MAX == UINT32_MAX >> MODEL_BITS, "a context has 32 bits");
-
 /* A call holds the window for this, if an item's id has no bound. */
 static const char ITEM[] = "an item that the provider keeps";
 
-/* ---- contexts ---- */
+/* ---- ids ---- */
 
-static uint32_t model_bits(const struct edge_exchange *x)
+static struct exchange_reader reader_of(const struct edge_exchange *x)
 {
-    struct proto_hash hash;
-    const char *name = edge_route_model(x->request.route, x->request.call.model);
-    proto_sha256_of(name, strlen(name), &hash);
-    const uint32_t bits = (uint32_t)base_get_be(hash.b, sizeof(uint32_t)) >> (32 - MODEL_BITS);
-    return (bits & ~(uint32_t)ALL_TURNS_BIT) | (x->request.call.all_turns ? ALL_TURNS_BIT : 0);
-}
-
-/* Returns 0 if `tokens` is 0 or too high. */
-static uint32_t context_with(const struct edge_exchange *x, int64_t tokens)
-{
-    if (tokens == 0 || tokens >= CONTEXT_TOKENS_MAX)
-        return 0;
-    return (uint32_t)tokens << MODEL_BITS | model_bits(x);
-}
-
-static bool has_bound(uint32_t context)
-{
-    return context != 0 && context >> MODEL_BITS != CONTEXT_TOKENS_MAX;
-}
-
-/* An edge that does not know rough sizes holds the window for the result. */
-static uint32_t rough_context(int64_t tokens)
-{
-    const uint32_t context = (uint32_t)CONTEXT_TOKENS_MAX << MODEL_BITS;
-    const int64_t units = howmany(tokens, ROUGH_UNIT_TOKENS);
-    if (units > ROUGH_MAX)
-        return context;
-    return context | (uint32_t)units << ROUGH_SHIFT;
-}
-
-/* Returns the most tokens that the context stands for, or 0 if they are unknown. */
-static int64_t tokens_of(uint32_t context)
-{
-    if (has_bound(context))
-        return context >> MODEL_BITS;
-    return (int64_t)(context >> ROUGH_SHIFT & ROUGH_MAX) * ROUGH_UNIT_TOKENS;
+    return exchange_reader_of(&x->request.call, x->request.route);
 }
 
 static uint32_t stated_context(const struct edge_exchange *x, struct proto_str id)
@@ -82,6 +32,22 @@ static uint64_t tag_of(struct proto_str id)
     return base_get_be(hash.b, sizeof(uint64_t));
 }
 
+static struct exchange_size known_size(const struct edge_exchange *x, struct proto_str id)
+{
+    struct exchange_size size = {.tag = tag_of(id)};
+    size.context = (uint32_t)edge_billed_tokens(x->ctx->billed, size.tag);
+    if (size.context != 0)
+        size.history = (uint32_t)edge_billed_tokens(x->ctx->billed, ~size.tag);
+    return size;
+}
+
+static struct exchange_stored previous_of(const struct edge_exchange *x)
+{
+    const struct exchange_reader reader = reader_of(x);
+    const struct proto_str id = proto_str_of(x->request.call.previous);
+    return exchange_stored_of(&reader, stated_context(x, id), known_size(x, id));
+}
+
 /* ---- what a call leaves at the provider ---- */
 
 static bool is_interaction(const struct edge_call *call)
@@ -95,14 +61,40 @@ static bool holds_window(const struct edge_exchange *x)
     return x->request.call.parts.windows > 0 && (!b->counted || b->truncates);
 }
 
+/* Returns the most tokens of one item of a call that holds the window, or 0 if they are unknown. */
+static int64_t largest_input_item(const struct edge_exchange *x)
+{
+    const struct edge_call *call = &x->request.call;
+    const struct edge_parts *parts = &call->parts;
+    if (parts->windowed != call->dialect->previous_field || call->kept_item[0] != '\0')
+        return 0;
+    const struct exchange_stored previous = previous_of(x);
+    if (previous.tokens == 0)
+        return 0;
+    const int64_t sent = (int64_t)call->body_len + parts->tokens + parts->longer;
+    return MAX(exchange_largest_item(&previous), sent + call->image_tokens);
+}
+
+/* The provider drops whole items until the rest fits the window. So it has dropped none if neither
+ * the reported input nor any item fills half of that. */
+static bool may_have_truncated(const struct edge_exchange *x)
+{
+    const struct edge_bound *b = &x->money.bound;
+    if (!b->truncates)
+        return false;
+    if (!holds_window(x))
+        return b->input_tokens >= b->window;
+    struct proto_units units;
+    edge_usage_units(&x->reply.meter.usage, &units);
+    const int64_t item = largest_input_item(x);
+    return item == 0 || MAX(item, edge_units_input(&units)) >= b->window / 2;
+}
+
 /* The provider also keeps what it has left out of the input, and may fetch a URL again. */
 static bool keeps_unknown_input(const struct edge_exchange *x)
 {
     const struct edge_parts *parts = &x->request.call.parts;
-    const struct edge_bound *b = &x->money.bound;
-    if (b->truncates && (holds_window(x) || b->input_tokens >= b->window))
-        return true;
-    return parts->unbounded != NULL ||
+    return may_have_truncated(x) || parts->unbounded != NULL ||
            (holds_window(x) && parts->outside && !exchange_holds_window_for_id(x));
 }
 
@@ -148,6 +140,30 @@ static int64_t largest_size(const struct edge_exchange *x)
     return b->round_input + parts->hosted * parts->found + b->most_output + call->extra_output;
 }
 
+static int64_t add_reasoning(int64_t a, int64_t b)
+{
+    return a == EXCHANGE_OPAQUE || b == EXCHANGE_OPAQUE ? EXCHANGE_OPAQUE : a + b;
+}
+
+/* Returns the most tokens of reasoning that the call's input has, whether or not the model reads
+ * them. A part that holds the window is a file, or is unknown. */
+static int64_t input_reasoning(const struct edge_exchange *x)
+{
+    const struct edge_parts *parts = &x->request.call.parts;
+    if (parts->images > 0 || parts->audio_in || parts->windows > 0)
+        return EXCHANGE_OPAQUE;
+    return add_reasoning(x->turns.stored_reasoning, parts->sealed_bytes);
+}
+
+/* Returns the same for the whole conversation, by the report. */
+static int64_t reported_reasoning(const struct edge_exchange *x)
+{
+    const struct edge_usage *u = &x->reply.meter.usage;
+    if (u->image_input + u->image_output > 0)
+        return EXCHANGE_OPAQUE;
+    return add_reasoning(input_reasoning(x), u->reasoning);
+}
+
 /* A stream's ids come before its report, and must not change. */
 static int64_t size_when_signed(const struct edge_exchange *x)
 {
@@ -164,23 +180,23 @@ uint32_t exchange_answer_context(const struct edge_exchange *x)
         return stated_context(x, proto_str_of(call->previous));
     if (!x->money.bound.tells_context)
         return 0;
-    const int64_t tokens = size_when_signed(x);
-    uint32_t context = context_with(x, tokens);
-    if (call->parts.by_maps || (call->parts.by_search && context == 0))
-        context = rough_context(tokens);
-    if (call->parts.by_search)
-        context |= SEARCH_BIT;
-    if (call->parts.by_maps)
-        context |= MAPS_BIT;
-    return context;
+    const struct exchange_reader reader = reader_of(x);
+    return exchange_context_for_ids(&reader, size_when_signed(x), input_reasoning(x));
 }
 
 /* ---- sizes ---- */
 
+/* The table has one number for each tag, so a history is kept under the inverted tag. */
+static void keep(const struct edge_exchange *x, uint64_t tag, uint32_t number)
+{
+    const struct edge_billed_call bill = {.n = 1, .prefixes[0].tag = tag};
+    edge_billed_learn(x->ctx->billed, &bill, number);
+}
+
 void exchange_size_keep(const struct edge_exchange *x, struct exchange_size size)
 {
-    const struct edge_billed_call bill = {.n = 1, .prefixes[0].tag = size.tag};
-    edge_billed_learn(x->ctx->billed, &bill, size.context);
+    keep(x, ~size.tag, size.history);
+    keep(x, size.tag, size.context);
 }
 
 /* Returns the size of an item of the output, or 0 if the report does not tell it. Any item that the
@@ -207,11 +223,13 @@ static void learn_size(struct edge_exchange *x, uint32_t stated, yyjson_val *own
     const struct proto_str id = edge_json_text(owner, "id");
     if (edge_id_tail(id) == NULL || stated_context(x, id) != stated)
         return;
-    const struct exchange_size size = {tag_of(id), context_with(x, tokens)};
+    const struct exchange_reader reader = reader_of(x);
+    struct exchange_size size = exchange_size_of(&reader, tokens, reported_reasoning(x));
     if (size.context == 0)
         return;
+    size.tag = tag_of(id);
     exchange_size_keep(x, size);
-    if (tokens != stated >> MODEL_BITS && base_buf_add(&x->turns.new_sizes, &size, sizeof size) < 0)
+    if (base_buf_add(&x->turns.new_sizes, &size, sizeof size) < 0)
         base_buf_close(&x->turns.new_sizes); /* Other edges then hold the ids' bounds. */
 }
 
@@ -240,11 +258,6 @@ void exchange_sizes_learn(struct edge_exchange *x, struct proto_str text)
 
 /* ---- what a call names ---- */
 
-static uint32_t known_size(const struct edge_exchange *x, uint64_t tag)
-{
-    return (uint32_t)edge_billed_tokens(x->ctx->billed, tag);
-}
-
 /* Returns the item's id, or an empty text if the item comes with its content. */
 static struct proto_str kept_id(const struct edge_call *call, yyjson_val *item)
 {
@@ -257,8 +270,11 @@ static struct proto_str kept_id(const struct edge_call *call, yyjson_val *item)
 static void add_if_missing(const struct edge_exchange *x, struct proto_str id, uint64_t *tags,
                            size_t most, size_t *n)
 {
-    if (edge_id_tail(id) != NULL && known_size(x, tag_of(id)) == 0)
-        tags[(*n)++ % most] = tag_of(id);
+    if (edge_id_tail(id) == NULL)
+        return;
+    const struct exchange_size size = known_size(x, id);
+    if (size.history == 0)
+        tags[(*n)++ % most] = size.tag;
 }
 
 static void reverse(uint64_t *tags, size_t n)
@@ -284,25 +300,6 @@ size_t exchange_sizes_missing(const struct edge_exchange *x, uint64_t *tags, siz
     return MIN(n, most);
 }
 
-/* Adds the tokens that the id stands for, and returns false if they have no bound. A report lacks
- * the reasoning that its call has left out. gpt-4o-mini counts an image over 30 times as high as
- * other models. */
-static bool add_context(const struct edge_exchange *x, struct proto_str id, int64_t *tokens)
-{
-    const struct edge_request *r = &x->request;
-    uint32_t context = known_size(x, tag_of(id));
-    if (context == 0)
-        context = stated_context(x, id);
-    if (tokens_of(context) == 0 || (r->call.all_turns && (context & ALL_TURNS_BIT) == 0))
-        return false;
-    const bool same_model =
-        has_bound(context) && (context ^ model_bits(x)) % (1U << MODEL_BITS) <= ALL_TURNS_BIT;
-    if (!same_model && strstr(edge_route_model(r->route, r->call.model), "gpt-4o-mini") != NULL)
-        return false;
-    *tokens += tokens_of(context) * (same_model ? 1 : OTHER_MODEL_FACTOR);
-    return true;
-}
-
 static void hold_window(struct edge_parts *parts, const char *what)
 {
     if (parts->windows == 0)
@@ -317,19 +314,62 @@ static void inherit_grounding(struct edge_exchange *x)
     struct edge_call *call = &x->request.call;
     if (!is_interaction(call) || !edge_interaction_resumes(call->root))
         return;
-    const uint32_t context = stated_context(x, proto_str_of(call->previous));
-    if ((context & SEARCH_BIT) != 0)
-        call->parts.by_search = true;
-    if (!has_bound(context) && (context & MAPS_BIT) != 0)
-        call->parts.by_maps = true;
+    exchange_context_add_grounding(stated_context(x, proto_str_of(call->previous)), &call->parts);
 }
 
-/* The bounds in the ids of items add up to many times the conversation, for as long as it lasts.
- * OpenAI's counter reads stored items, but that of another server may skip them. */
-static bool is_counted_by_id(const struct edge_exchange *x, struct proto_str item_id)
+/* OpenAI's counter reads what an id stands for, but that of another server may skip it. */
+static bool can_count_ids(const struct edge_exchange *x)
 {
-    const struct edge_provider_kind *kind = x->request.route->provider->kind;
-    return (kind->counters & EDGE_COUNTS_RESPONSES) != 0 && known_size(x, tag_of(item_id)) == 0;
+    return (x->request.route->provider->kind->counters & EDGE_COUNTS_RESPONSES) != 0;
+}
+
+/* Holds the window for a conversation of which the provider keeps all, unless a count replaces it. */
+static void count_previous(struct edge_exchange *x)
+{
+    struct edge_call *call = &x->request.call;
+    const bool outside = call->parts.outside;
+    hold_window(&call->parts, call->dialect->previous_field);
+    if (can_count_ids(x))
+        call->parts.outside = outside;
+}
+
+/* Returns the tokens of the conversation that the call continues, or 0 if it holds the window. */
+static int64_t previous_tokens(struct edge_exchange *x)
+{
+    struct edge_call *call = &x->request.call;
+    const struct exchange_stored stored = previous_of(x);
+    x->turns.stored_reasoning = stored.reasoning;
+    if (stored.tokens == 0) {
+        hold_window(&call->parts, call->dialect->previous_field);
+        return 0;
+    }
+    /* The model is probably the same, so the factor for text is enough at Gemini, which has no
+     * setting for earlier reasoning. A model without a known window could otherwise never go on. */
+    if (stored.match == EXCHANGE_UNCHECKED && (is_interaction(call) || x->money.bound.window == 0))
+        return exchange_text_tokens(&stored);
+    if (stored.match != EXCHANGE_SAME_READER)
+        call->counts_ids |= can_count_ids(x);
+    const int64_t tokens = exchange_conversation_tokens(&stored);
+    if (tokens == 0)
+        count_previous(x);
+    return tokens;
+}
+
+/* An item is output of the model, so it has no media, and its size includes its reasoning. The bounds
+ * in the ids of items add up to many times the conversation, which a count corrects. */
+static int64_t item_tokens(struct edge_exchange *x, const struct exchange_reader *reader,
+                           struct proto_str id)
+{
+    struct edge_call *call = &x->request.call;
+    const struct exchange_size size = known_size(x, id);
+    const struct exchange_stored stored = exchange_stored_of(reader, stated_context(x, id), size);
+    const int64_t tokens = exchange_text_tokens(&stored);
+    if (tokens == 0)
+        hold_window(&call->parts, ITEM);
+    if (size.context == 0 || tokens > stored.tokens)
+        call->counts_ids |= can_count_ids(x);
+    x->turns.stored_reasoning = add_reasoning(x->turns.stored_reasoning, stored.tokens);
+    return tokens;
 }
 
 int64_t exchange_stored_tokens(struct edge_exchange *x)
@@ -339,15 +379,14 @@ int64_t exchange_stored_tokens(struct edge_exchange *x)
     if (call->dialect->free)
         return 0;
     inherit_grounding(x);
-    if (call->previous[0] != '\0' && !add_context(x, proto_str_of(call->previous), &tokens))
-        hold_window(&call->parts, call->dialect->previous_field);
+    const struct exchange_reader reader = reader_of(x);
+    x->turns.stored_reasoning = 0;
+    if (call->previous[0] != '\0')
+        tokens = previous_tokens(x);
     JSON_EACH_ITEM (item, yyjson_obj_get(call->root, "input")) {
         const struct proto_str id = kept_id(call, item);
-        if (id.n == 0)
-            continue;
-        if (!add_context(x, id, &tokens))
-            hold_window(&call->parts, ITEM);
-        call->counts_ids |= is_counted_by_id(x, id);
+        if (id.n > 0)
+            tokens += item_tokens(x, &reader, id);
     }
     if (call->parts.windows > 0 && call->parts.outside)
         return 0;

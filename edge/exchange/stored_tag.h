@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The part of an id's tail (stored.c) that anybody can read: the tag of its provider, and its
- * context (stored_size.h). Only the MAC proves either of them. This code does no I/O.
+ * context (stored_context.h). Only the MAC proves either of them. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_STORED_TAG_H
 #define HOLDFAST_EDGE_EXCHANGE_STORED_TAG_H

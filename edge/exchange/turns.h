@@ -38,6 +38,7 @@ struct exchange_turns {
     uint64_t ended_index; /* The leader has counted this try's early end at this log index. */
     bool has_asked_sizes; /* The call has looked up the sizes of its stored ids (size_notes.h). */
     struct base_buf new_sizes; /* Each struct exchange_size in it is yet to be published. */
+    int64_t stored_reasoning;  /* The call's ids stand for so much of it, or EXCHANGE_OPAQUE. */
     /* An answer may set this while another thread translates the call. */
     _Atomic enum edge_precedent precedent;
 };

@@ -142,7 +142,7 @@ struct edge_event {
             bool raised; /* One of the call's models has a raised output bound. */
             bool has_better_target;
             bool may_wait, may_reroute;
-            bool awaits_notes; /* The bills of other edges may yet lower the amount. */
+            bool awaits_notes; /* A bill or a count may yet lower the amount. */
         } sized;
         struct edge_grant granted;
         /* For `refused`, and for `unable` after that. The machine sets `announced` and `raised`. */

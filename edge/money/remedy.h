@@ -101,7 +101,7 @@ struct edge_denial {
     bool raised;        /* The reserve has claimed unlimited tokens for a raised bound. */
     bool failed_before; /* An earlier try has failed, so the client would get that error. */
     bool guard_refuses; /* The reserve has only asked whether the guardrails are current. */
-    bool lacked_notes;  /* The reserve was sized without the bills of other edges. */
+    bool lacked_notes;  /* The reserve was sized without a bill or count that the next may use. */
 };
 
 /* Has another edge's bill shown that a reserve has asked for too much? */

@@ -9,6 +9,7 @@
 #include "edge/mirror/unpriced.h"
 #include "edge/probe/quote.h"
 #include "edge/report/ceiling_conflicts.h"
+#include "edge/report/fullness.h"
 #include "edge/report/missed_nodes.h"
 #include "edge/report/sightings.h"
 #include "edge/serve/health.h"
@@ -45,6 +46,7 @@ struct edge_reporter {
     struct survey_node nodes[LEDGER_NODES_MAX];
     unsigned n_nodes; /* of the survey under way; 0: there is none */
     struct attention_list of_nodes, lines;
+    struct edge_fullness fullness;
     struct edge_missed_nodes missed;
     struct edge_sightings sightings;
     uint8_t lists[PROTO_EDGE_REPORT_MAX - HEAD_BYTES], encoded[PROTO_EDGE_REPORT_MAX];
@@ -219,6 +221,7 @@ static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
     add_redirects(&list, ctx);
     edge_ceiling_conflicts_list(&list, targets, r->name);
     add_clock(&list, r, ctx);
+    edge_fullness_list(&list, &r->fullness, ctx, r->name);
     edge_missed_nodes_list(&list, &r->missed, &r->of_nodes, r->name);
     survey_expiry_line(&list, &expiry);
     edge_certificate_names_list(&list, ctx->view->generation->config, r->name);

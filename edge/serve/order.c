@@ -166,9 +166,10 @@ bool edge_order_is_accepted(struct edge_order *o, const struct ledger_answer *a)
         edge_order_miss_ledger(o);
         return false;
     }
+    const struct proto_uuid org = edge_keys_org(o->ctx->keys, &o->request.cred);
     switch (a->result->code) {
     case PROTO_OK:
-        http_request_vouch(o->request.http);
+        http_request_vouch(o->request.http, &org);
         return true;
     case PROTO_FORBIDDEN:
         edge_error_set(&o->error, 403, "permission_error", "forbidden",

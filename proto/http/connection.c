@@ -99,9 +99,9 @@ void http_connection_set_state(struct http_connection *c, enum http_state next)
     const bool waits = makes_room(c, next);
     if (!waits || next == CONN_IDLE || next == CONN_HEAD_IN)
         http_places_leave(&c->server->places, c);
+    c->state = next;
     if (waits && c->waits == NULL)
         http_places_enter(&c->server->places, c, uv_now(c->server->loop));
-    c->state = next;
     c->deadline_ms = allowed_ms ? uv_now(c->server->loop) + allowed_ms : 0;
 }
 
@@ -204,6 +204,7 @@ static void end(struct http_connection *c, bool reset)
     http_turns_remove(&server->turns, c);
     http_throttle_forget(&c->throttled);
     http_connection_set_state(c, CONN_CLOSED);
+    http_places_forget(&server->places, c);
     if (!c->req.held)
         return;
     c->req.gone = true;
@@ -349,11 +350,11 @@ static void expect_body(struct http_connection *c)
         send_continue(c);
 }
 
-void http_request_vouch(struct http_request *req)
+void http_request_vouch(struct http_request *req, const struct proto_uuid *org)
 {
     struct http_connection *c = http_connection_of(req);
     CHECK(req->held && c->waits == NULL);
-    c->vouched = true;
+    http_places_vouch(&c->server->places, c, org);
 }
 
 void http_request_hold_body(struct http_request *req)

@@ -56,6 +56,7 @@ struct http_connection {
     uint64_t waits_since_ms;
     uint16_t crowd;   /* of its address: places.h */
     bool vouched;     /* by the handler */
+    uint16_t org;     /* its org's group, if it is vouched for: places.h */
     size_t pipelined; /* counts towards limits.pipelined */
     enum http_state state;
     enum http_after after;

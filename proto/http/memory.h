@@ -41,6 +41,8 @@ struct http_owner {
     /* This many of the owner's responses are waiting for memory. The calling code maintains this
      * count. */
     int paused;
+    /* This many of the owner's requests have a seat for waiting. The calling code maintains it, too. */
+    int seated;
 };
 
 struct http_memory {

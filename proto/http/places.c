@@ -12,8 +12,10 @@ enum { NETWORK_BYTES = 8 };
 void http_places_init(struct http_places *p)
 {
     TAILQ_INIT(&p->vouched);
-    for (size_t i = 0; i < HTTP_CROWDS; i++)
+    for (size_t i = 0; i < HTTP_CROWDS; i++) {
         TAILQ_INIT(&p->crowds[i]);
+        TAILQ_INIT(&p->answered[i]);
+    }
     base_random(&p->secret, sizeof p->secret);
 }
 
@@ -28,12 +30,37 @@ uint16_t http_places_crowd(const struct http_places *p, const char *address)
     return (uint16_t)(hash >> 32) % HTTP_CROWDS;
 }
 
+void http_places_vouch(struct http_places *p, struct http_connection *c,
+                       const struct proto_uuid *org)
+{
+    if (c->state == CONN_CLOSED) /* The client left while the handler was deciding. */
+        return;
+    http_places_forget(p, c);
+    c->vouched = true;
+    /* A UUID ends in random bytes. */
+    c->org = (uint16_t)(org->b[14] << 8 | org->b[15]) % HTTP_CROWDS;
+    p->of_org[c->org]++;
+}
+
+void http_places_forget(struct http_places *p, struct http_connection *c)
+{
+    if (c->vouched)
+        p->of_org[c->org]--;
+    c->vouched = false;
+}
+
 void http_places_enter(struct http_places *p, struct http_connection *c, uint64_t now_ms)
 {
+    if (c->vouched) {
+        const bool is_answered = c->state == CONN_IDLE || c->state == CONN_LINGER;
+        c->waits = is_answered ? &p->answered[c->org] : &p->vouched;
+    } else {
+        c->waits = &p->crowds[c->crowd];
+        p->sizes[c->crowd]++;
+        p->strangers++;
+    }
     c->waits_since_ms = now_ms;
-    c->waits = c->vouched ? &p->vouched : &p->crowds[c->crowd];
     TAILQ_INSERT_TAIL(c->waits, c, waiting);
-    p->sizes[c->crowd] += !c->vouched;
 }
 
 void http_places_leave(struct http_places *p, struct http_connection *c)
@@ -41,19 +68,54 @@ void http_places_leave(struct http_places *p, struct http_connection *c)
     if (c->waits == NULL)
         return;
     TAILQ_REMOVE(c->waits, c, waiting);
-    p->sizes[c->crowd] -= c->waits != &p->vouched;
+    if (c->waits == &p->crowds[c->crowd]) {
+        p->sizes[c->crowd]--;
+        p->strangers--;
+    }
     c->waits = NULL;
 }
 
-struct http_connection *http_places_first(const struct http_places *p, uint64_t now_ms)
+static bool is_past_grace(const struct http_connection *c, uint64_t now_ms)
+{
+    return c != NULL && now_ms - c->waits_since_ms >= HTTP_GRACE_MS;
+}
+
+static bool may_close_answered(const struct http_connection *c, bool has_grace, uint64_t now_ms)
+{
+    /* The end of an answer may still be queued when its connection becomes idle. */
+    if (has_grace || http_transport_queued(&c->transport) > 0)
+        return is_past_grace(c, now_ms);
+    return true;
+}
+
+static struct http_connection *first_answered(const struct http_places *p, size_t few,
+                                              uint64_t now_ms)
+{
+    struct http_connection *first = NULL;
+    for (size_t org = 0; org < HTTP_CROWDS; org++) {
+        struct http_connection *c = TAILQ_FIRST(&p->answered[org]);
+        if (c == NULL || !may_close_answered(c, p->of_org[org] <= few, now_ms))
+            continue;
+        if (first == NULL || p->of_org[org] > p->of_org[first->org])
+            first = c;
+    }
+    return first;
+}
+
+struct http_connection *http_places_first(const struct http_places *p, size_t few, uint64_t now_ms)
 {
     size_t largest = 0;
     for (size_t i = 1; i < HTTP_CROWDS; i++)
         if (p->sizes[i] > p->sizes[largest])
             largest = i;
+    struct http_connection *stranger = TAILQ_FIRST(&p->crowds[largest]);
+    if (is_past_grace(stranger, now_ms))
+        return stranger;
+    struct http_connection *answered = p->strangers <= few ? first_answered(p, few, now_ms) : NULL;
+    if (answered != NULL)
+        return answered;
     if (p->sizes[largest] > HTTP_CROWD_FEW)
-        return TAILQ_FIRST(&p->crowds[largest]);
-    struct http_connection *c =
-        TAILQ_FIRST(p->sizes[largest] > 0 ? &p->crowds[largest] : &p->vouched);
-    return c != NULL && now_ms - c->waits_since_ms >= HTTP_GRACE_MS ? c : NULL;
+        return stranger;
+    struct http_connection *vouched = TAILQ_FIRST(&p->vouched);
+    return p->strangers == 0 && is_past_grace(vouched, now_ms) ? vouched : NULL;
 }

@@ -1,14 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to proto/http: which connection makes room when the server is full. Only one that waits
- * for its client can: for a request, or for an answer to be read. Those that the handler has not
- * vouched for go first, and of these one from the address that has most of them. So the connections
- * of a stranger replace each other. No address needs a limit, which would also hit load balancers
- * and offices. In each list the one that has waited longest goes first.
+ * Private to proto/http: chooses the connection to close when the server is full. Only a connection
+ * that waits for its client to send a request or read an answer can be closed. A *stranger* is a
+ * connection that the handler has not vouched for. The first of these rules that applies decides:
  *
- * A client has HTTP_GRACE_MS to send its request, unless its address has more than HTTP_CROWD_FEW
- * connections that wait. So if requests take all places, newcomers are told so.
+ * 1. Close the oldest stranger of the address with the most strangers, if it has waited for
+ *    HTTP_GRACE_MS. So no address needs a limit, which would also hit load balancers and offices.
+ * 2. If there are few strangers, close an idle connection of the org with the most connections.
+ *    Every client begins as a stranger, so one org's idle connections could otherwise keep all new
+ *    clients out. A call fails if its connection is closed just as it is reused. So an org with few
+ *    connections loses only those that have been idle for HTTP_GRACE_MS.
+ * 3. Close the stranger of rule 1 at once, if its address has more than HTTP_CROWD_FEW strangers.
+ * 4. If there are no strangers, close a vouched connection that has waited for HTTP_GRACE_MS.
  *
- * Addresses are counted in HTTP_CROWDS groups, by a hash. Two that share a group count as one.
+ * Addresses and orgs are each counted in HTTP_CROWDS groups. Two that share a group count as one.
  */
 #ifndef HOLDFAST_PROTO_HTTP_PLACES_H
 #define HOLDFAST_PROTO_HTTP_PLACES_H
@@ -20,21 +24,32 @@
 enum { HTTP_CROWDS = 1024, HTTP_CROWD_FEW = 8, HTTP_GRACE_MS = 1000 };
 
 struct http_connection;
+struct proto_uuid;
 TAILQ_HEAD(http_waiting, http_connection);
 
 struct http_places {
-    struct http_waiting crowds[HTTP_CROWDS], vouched;
+    struct http_waiting crowds[HTTP_CROWDS];   /* strangers, by address */
+    struct http_waiting answered[HTTP_CROWDS]; /* idle or closing vouched connections, by org */
+    struct http_waiting vouched;               /* all other vouched connections */
     uint32_t sizes[HTTP_CROWDS];
+    size_t strangers;             /* the number of strangers in all crowds */
+    uint32_t of_org[HTTP_CROWDS]; /* each org's open connections, including busy ones */
     uint64_t secret;
 };
 
 void http_places_init(struct http_places *p);
 /* The group of an address, as text. An IPv6 address counts by its network, its first 64 bits. */
 uint16_t http_places_crowd(const struct http_places *p, const char *address);
-/* c waits for its client from now on, or no longer. */
+/* Counts c as a connection of this org, instead of any earlier one. c must not be in a list. */
+void http_places_vouch(struct http_places *p, struct http_connection *c,
+                       const struct proto_uuid *org);
+/* Stops counting c for its org. c must not be in a list. */
+void http_places_forget(struct http_places *p, struct http_connection *c);
+/* Adds c to the list for its current state, when it starts to wait for its client. */
 void http_places_enter(struct http_places *p, struct http_connection *c, uint64_t now_ms);
 void http_places_leave(struct http_places *p, struct http_connection *c);
-/* Who should make room; NULL: nobody. */
-struct http_connection *http_places_first(const struct http_places *p, uint64_t now_ms);
+/* Returns the connection to close, or NULL if there is none. `few` is the highest number of
+ * connections that rule 2 treats as few. */
+struct http_connection *http_places_first(const struct http_places *p, size_t few, uint64_t now_ms);
 
 #endif

@@ -13,6 +13,7 @@
 struct base_buf;
 struct http_claim;
 struct http_request;
+struct proto_uuid;
 
 enum http_method {
     HTTP_METHOD_GET,
@@ -100,9 +101,9 @@ bool http_request_is_tls(const struct http_request *req);
 /* True after on_client_gone. */
 bool http_request_is_gone(const struct http_request *req);
 
-/* The client has a right to be here. When the server is full, its connection is among the last that
- * make room for others. Not in on_head. */
-void http_request_vouch(struct http_request *req);
+/* Marks the connection as that of an authenticated client of `org`. A full server then closes it only
+ * by the rules in places.h. The pointer is not kept. Do not call this in on_head. */
+void http_request_vouch(struct http_request *req, const struct proto_uuid *org);
 
 /* The answer gets this header field, whoever writes it. A second call replaces the first. The name
  * must outlive the request. The value is copied, and cut to HTTP_NOTED_BYTES with its NUL. */

@@ -20,6 +20,7 @@ enum {
     HEAD_BYTES_MIN = 256,
     HEAD_BYTES_MAX = 1 << 20,
     OVERLOAD_CONNECTIONS = 64, /* past limits.connections: answered 503; past these: cut */
+    NEWCOMERS_PART = 4,        /* New connections can take a quarter of the limit from idle ones. */
     SWEEP_MS = 100,            /* how late a deadline can be noticed */
     LISTEN_BACKLOG = 1024,
     LARGE_BYTES = 96 << 10, /* A guest with more memory makes room before all others. */
@@ -200,7 +201,7 @@ static struct http_connection *first_guest(struct http_server *server)
             c->claim.shared > (largest != NULL ? largest->claim.shared : LARGE_BYTES))
             largest = c;
     }
-    return largest != NULL ? largest : http_places_first(&server->places, uv_now(server->loop));
+    return largest != NULL ? largest : http_places_first(&server->places, 0, uv_now(server->loop));
 }
 
 static void bound_guests(struct http_server *server)
@@ -236,7 +237,8 @@ static void on_sweep(uv_timer_t *timer);
 /* Ends a connection that waits for its client, if there is one. */
 static void make_room(struct http_server *server)
 {
-    struct http_connection *c = http_places_first(&server->places, uv_now(server->loop));
+    const size_t few = (server->config.limits.connections - 1) / NEWCOMERS_PART;
+    struct http_connection *c = http_places_first(&server->places, few, uv_now(server->loop));
     if (c == NULL)
         return;
     base_log_seldom(BASE_LOG_WARN, "connections_full", "one that waited for its client was ended",

@@ -45,12 +45,6 @@ async function orgWith(ceiling, name, money = '1') {
     return { org, budget, key, call, block };
 }
 
-/** The refusals in the org's report, once that has so many served calls. */
-async function refusalsOf(org, served) {
-    const { refused } = await until('the report', async () => (await org.ctl('usage')).usage.find(({ calls }) => calls >= served));
-    return refused;
-}
-
 for (const ceiling of ['budget', 'credit']) {
     test(`F84_five_calls_that_each_hold_most_of_the_${ceiling}_are_served_in_turn`, async () => {
         const { org, call, block } = await orgWith(ceiling, `turns-${ceiling}`);
@@ -64,7 +58,7 @@ for (const ceiling of ['budget', 'credit']) {
         assert.deepEqual(await Promise.all(answers), [200, 200, 200, 200]);
         assert.deepEqual(seen.slice(-4), texts);
         assert.equal((await org.quiet()).usage_nanos, 5 * COST);
-        assert.equal(await refusalsOf(org, 5), 1);
+        await org.assertRefusals({ calls: 5, refused: 1 });
         assert.doesNotMatch(await metricsOf(cluster, 1), /"(budget|credit)_in_flight"/);
         await waiting(0);
     });
@@ -78,7 +72,7 @@ for (const ceiling of ['budget', 'credit']) {
         assert.ok(held > nanos('0.999') && held <= nanos('1'), `${held} nano-dollars are held`);
         assert.equal(await call('never', { holds: null, edge: 2 }), `${ceiling}_in_flight`);
         await Promise.all(ends.map((end) => end()));
-        assert.equal(await refusalsOf(org, 2), 2);
+        await org.assertRefusals({ calls: 2, refused: 2 });
     });
 
     test(`F84_calls_without_a_bound_get_the_rest_of_the_${ceiling}_in_turn`, async () => {
@@ -89,7 +83,7 @@ for (const ceiling of ['budget', 'credit']) {
         await end();
         assert.deepEqual(await Promise.all(answers), [200, 200, 200]);
         assert.equal((await org.quiet()).usage_nanos, 4 * COST);
-        assert.equal(await refusalsOf(org, 4), 0);
+        await org.assertRefusals({ calls: 4, refused: 0 });
         await waiting(0);
     });
 }
@@ -108,7 +102,7 @@ test('F84_only_a_call_that_is_refused_in_the_end_raises_an_alert', async () => {
     assert.equal(await alerts(), 1);
     await end();
     assert.equal(await patient, 200);
-    assert.equal(await refusalsOf(org, 27), 1);
+    await org.assertRefusals({ calls: 27, refused: 1 });
 });
 
 test('F84_smaller_calls_pass_and_a_settlement_at_another_edge_is_noticed', async () => {

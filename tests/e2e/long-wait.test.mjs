@@ -123,8 +123,7 @@ describe('F112 a non-streaming call that open holds keep out', { concurrency: tr
                 }
             }
             assert.equal((await org.quiet()).usage_nanos, nanos('5') - left);
-            const report = await until('the report', async () => (await org.ctl('usage')).usage.find(({ calls }) => calls >= texts.length));
-            assert.equal(report.refused, 0);
+            await org.assertRefusals({ calls: texts.length, refused: 0 });
         });
     }
 
@@ -177,8 +176,8 @@ describe('F112 a non-streaming call that open holds keep out', { concurrency: tr
         const waited = performance.now() - since;
         assert.ok(waited > BRIEF_MS - 100 && waited < STALL_MS / 2, `${waited} ms`);
         await end();
-        const report = await until('the report', async () => (await org.ctl('usage')).usage.find(({ calls }) => calls >= 1));
-        assert.deepEqual([report.refused, atProvider('never')], [3, undefined]);
+        await org.assertRefusals({ calls: 1, refused: 3 });
+        assert.equal(atProvider('never'), undefined);
     });
 
     test('is never sent if its client leaves, and waits only within the memory limit', async () => {

@@ -314,6 +314,52 @@ test('F27_http_silent_connections_make_room', () => withEcho(['--connections', '
   [vouched, neighbour, ...silent].forEach((raw) => raw.close());
 }));
 
+/** Opens connections one after the other. Each gets its answer, and then stays open. */
+async function openAnswered(port, n, { fields, org = 0 } = {}) {
+  const raws = [];
+  while (raws.length < n) {
+    const raw = await Raw.open(port);
+    raw.send(get(`/vouch?org=${org}`, fields));
+    await raw.untilText(/vouched/);
+    raws.push(raw);
+  }
+  return raws;
+}
+
+for (const [kind, fields] of Object.entries({ idle: '', closing: 'Connection: close\r\n' })) {
+  test(`F117_http_${kind}_connections_make_room_for_a_burst`, () => withEcho(['--connections', '48'], async (port) => {
+    const answered = await openAnswered(port, 48, { fields });
+    const burst = await Promise.all(Array.from({ length: 12 }, () => Raw.open(port)));
+    burst.forEach((raw) => raw.send(get('/new')));
+    for (const raw of burst) await raw.untilText(/path=\/new/);
+    [...answered, ...burst].forEach((raw) => raw.close());
+  }));
+}
+
+test('F117_http_the_org_with_most_connections_makes_room', () => withEcho(['--connections', '48'], async (port) => {
+  const small = await openAnswered(port, 11, { org: 1 });
+  const large = await openAnswered(port, 100, { org: 2 });
+  for (const raw of large.slice(0, 63)) await raw.untilClosed();
+  for (const raw of [...small, ...large.slice(63)]) {
+    raw.send(get('/after'));
+    await raw.untilText(/path=\/after/);
+  }
+  [...small, ...large].forEach((raw) => raw.close());
+}));
+
+test('F117_http_strangers_take_only_a_quarter_from_idle_connections', () => withEcho(['--connections', '48'], async (port) => {
+  const answered = await openAnswered(port, 48);
+  const silent = [];
+  for (let i = 0; i < 100; i++) silent.push(await Raw.open(port));
+  assert.equal((await stats(port)).displaced, 101, 'one for each of theirs, and one for this question');
+  for (const raw of answered.slice(0, 12)) await raw.untilClosed();
+  for (const raw of answered.slice(12)) {
+    raw.send(get('/after'));
+    await raw.untilText(/path=\/after/);
+  }
+  [...answered, ...silent].forEach((raw) => raw.close());
+}));
+
 test('F27_http_full_server_answers_503', () => withEcho(['--connections', '11'], async (port) => {
   const raws = [];
   const wait = async () => {

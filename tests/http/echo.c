@@ -9,7 +9,7 @@
  *   /body              the body back
  *   /wait              holds the request until the client goes or /release comes
  *   /release           answers one held request with 200
- *   /vouch             its connection is vouched for
+ *   /vouch?org=N       vouches for the connection, as one of org N
  *   /stats             counters of the server and of client-gone calls
  *   /stream?n=N&size=S N chunks of S bytes with back-pressure; &length=1 with Content-Length,
  *                      &trailer=1 with trailers, &abort=K stops after K chunks without an end
@@ -21,6 +21,7 @@
 #include "proto/http/response.h"
 #include "proto/http/server.h"
 #include "proto/http/server_tls.h"
+#include "proto/types.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -226,7 +227,8 @@ static void on_request(void *context, struct http_request *req)
             reply_text(echo->held[--echo->held_count], 403, "refused\n");
         reply_text(req, 200, "ok\n");
     } else if (strcmp(path, "/vouch") == 0) {
-        http_request_vouch(req);
+        const struct proto_uuid org = {.b[15] = (uint8_t)query_number(req, "org")};
+        http_request_vouch(req, &org);
         reply_text(req, 200, "vouched\n");
     } else if (strcmp(path, "/stats") == 0) {
         reply_stats(echo, req);

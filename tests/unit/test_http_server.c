@@ -14,6 +14,7 @@
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
+#include "proto/types.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -346,7 +347,7 @@ static void displace_slow_reader(struct fixture *f, bool vouched)
     send_text(f, POST);
     UNTIL(f, f->req);
     if (vouched)
-        http_request_vouch(f->req);
+        http_request_vouch(f->req, &(struct proto_uuid){{0}});
     http_reply(f->req, 200, NULL, 0, answer, sizeof answer);
     const int slow = f->client;
     const uint64_t since_ms = uv_now(&f->loop);

@@ -7,7 +7,9 @@
  */
 #include "edge/exchange/reserve/advice.h"
 
+#include "edge/dialect/counter.h"
 #include "edge/exchange/agent.h"
+#include "edge/exchange/reserve/futile_counts.h"
 #include "edge/exchange/reserve/provisional.h"
 #include "edge/money/afford.h"
 #include "edge/money/tokens.h"
@@ -26,6 +28,9 @@ enum {
 
 #define HOSTED_TOOLS_HINT "The call needs less without hosted tools, such as web search."
 #define INPUT_HINT "A shorter or new conversation needs less."
+#define UNCOUNTED_HINT                                                                             \
+    "The input was not counted, because many counted calls were just refused; a later try may "    \
+    "need less."
 #define OTHER_MODEL_HINT "The budget counts a fallback or tool model of this call."
 
 /* Returns the field in which the client sends its output bound. */
@@ -195,6 +200,11 @@ static bool fits_after_reset(const struct exchange_refused *f)
     return edge_remedy_would_fit(f->t, r->needed, r->reset_room);
 }
 
+static bool lacked_count(const struct exchange_refused *f)
+{
+    return f->lacked_count && edge_counter_of(f->t->call, f->t->route) != NULL;
+}
+
 static void explain_money(const struct exchange_refused *f, const struct proto_result *r)
 {
     struct edge_error *e = f->error;
@@ -204,7 +214,11 @@ static void explain_money(const struct exchange_refused *f, const struct proto_r
     const bool is_priced = (b->flags & PROTO_RESERVE_UNPRICED) == 0;
     const bool less_may_fit = e->lack == EDGE_LACK_SPENT && is_priced &&
                               room >= MAX(smallest_hold(f), EDGE_NOTHING_NANOS);
-    if (e->budget.of_others)
+    if (f->lacked_seat && e->lack == EDGE_LACK_RUNNING)
+        edge_error_add(e, " Too many calls are waiting already.");
+    else if (less_may_fit && lacked_count(f))
+        edge_error_add(e, " " UNCOUNTED_HINT);
+    else if (e->budget.of_others)
         edge_error_add(e, " " OTHER_MODEL_HINT);
     else if (e->budget.narrowed)
         edge_error_add(e, " Other models do not count towards this budget.");
@@ -379,6 +393,12 @@ void exchange_advise(const struct exchange_refused *f, const struct proto_result
         explain_unbounded(f);
     } else if (r->code == PROTO_MODEL_UNPRICED) {
         exchange_refuse_unpriced(f->t, f->request, e);
+    } else if (r->code == PROTO_REQUEST_EXCEEDS_LIMIT && f->t->call->parts.windows > 0 &&
+               lacked_count(f)) {
+        edge_error_add(e, " " UNCOUNTED_HINT);
+        e->no_retry = false;
+        e->retry = true;
+        e->retry_after_s = EDGE_FUTILE_PERIOD_S;
     } else if (r->code == PROTO_REQUEST_EXCEEDS_LIMIT) {
         edge_error_advise_tokens(e, text, need_less(f, lower, &cause));
     } else if (f->t->config->nm_budget_errors && edge_error_has_nm_form(e)) {

@@ -15,6 +15,8 @@ struct exchange_refused {
     struct edge_error *error; /* It tells the refusal, and gets the advice. */
     bool raised;              /* One of the call's models has a raised output bound. */
     bool holds_window_for_id; /* It holds the context window because it names a stored response. */
+    bool lacked_seat;         /* It may not wait, because too many calls do. */
+    bool lacked_count;        /* It may not be counted, because too many counts were futile. */
 };
 
 /* Adds the cause of the refusal `r`, and keeps only the advice that can help. */

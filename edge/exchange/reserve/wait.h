@@ -10,8 +10,8 @@
  *
  * The refusals of those calls tell the whole queue when a hold has ended, here or at another edge.
  *
- * A new call asks before it joins a queue, so it is served at once if it fits. The memory budget
- * bounds the queues. All functions run on the worker's loop thread.
+ * A new call asks before it joins a queue, so it is served at once if it fits. The shares of
+ * connections and of memory bound the queues (queue.c). All functions run on the worker's loop thread.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_RESERVE_WAIT_H
 #define HOLDFAST_EDGE_EXCHANGE_RESERVE_WAIT_H
@@ -35,6 +35,8 @@ struct exchange_wait {
     uint64_t since_ms;           /* in that queue */
     struct edge_waited before;   /* in queues that it has left */
     struct edge_backlog backlog; /* of the last queue, when the call left it */
+    bool has_seat;               /* It counts in the shares of its key and org (queue.c). */
+    bool lacked_seat;            /* One of those shares was full when it last wanted to wait. */
 };
 
 /* `e` tells the refusal `r` by open holds of this org. Returns whether the call has a place. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the tests do with a cluster: prices, an org with money and keys, calls with their bill, and
 // what the ledger's own log says about them.
+import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
@@ -100,6 +101,17 @@ export class Tenant {
             const org = await this.show();
             return org.held_nanos === 0 && org.open_holds === 0 && org;
         }, options);
+    }
+
+    /**
+     * Waits until the usage report shows the calls and refusals, and asserts that it has no further refusal.
+     * Refusals can arrive a second late: during a flood, the leader does not log them, and the edge reports them.
+     * @param {{calls: number, refused: number}} expected
+     */
+    async assertRefusals({ calls, refused }) {
+        const isComplete = (row) => row.calls >= calls && row.refused >= refused;
+        const report = await until(`${calls} calls and ${refused} refusals in the report`, async () => (await this.ctl('usage')).usage.find(isComplete));
+        assert.equal(report.refused, refused);
     }
 
     async counter(budget) {
