@@ -83,7 +83,7 @@ test('setup warns of an unknown server, and asks one that may be hosted without 
 });
 
 test('the upgrade notes give a provider without a kind the kind of Ollama', async () => {
-    const [, command] = /`sudo holdfastctl (provider set NAME [^`]*ollama)`/.exec(readFileSync(join(root, 'docs/operate/upgrade.md'), 'utf8'));
+    const [, command] = /`sudo holdfastctl (provider set NAME [^`]*ollama)`/.exec(readFileSync(join(root, 'docs/operate/upgrade-notes.md'), 'utf8'));
     const kind = async () => (await m.ctl('provider', 'list')).providers.find(({ name }) => name === 'NAME').kind;
     await m.ctl('provider', 'add', 'NAME', '--base-url', urlOf('empty'), '--models', 'own');
     assert.equal(await kind(), 'other');
