@@ -231,12 +231,11 @@ static int write_restored(const char *path, const struct heads *h, const struct 
     return rv;
 }
 
-int env_meta_repair(const char *dir, struct store_why *why)
+static int repair_one_page(const char *path, struct store_why *why)
 {
-    char path[PATH_MAX];
     struct heads h;
     struct flip flip;
-    const int fd = open(files_path(dir, "data.mdb", path), O_RDONLY | O_CLOEXEC);
+    const int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0)
         return 0;
     const bool has_flip = read_heads(fd, &h) == 0 && find_flip(&h, &flip);
@@ -247,4 +246,15 @@ int env_meta_repair(const char *dir, struct store_why *why)
     if (rv)
         return rv;
     return name_flip(why, 1, path, &flip);
+}
+
+/* A commit copies the counts of the newest meta page, so both pages can have the same flip. */
+int env_meta_repair(const char *dir, struct store_why *why)
+{
+    char path[PATH_MAX];
+    const int first = repair_one_page(files_path(dir, "data.mdb", path), why);
+    if (first <= 0)
+        return first;
+    const int second = repair_one_page(path, why);
+    return second < 0 ? second : first;
 }

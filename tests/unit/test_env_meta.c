@@ -26,6 +26,7 @@ enum {
     META_BITS = 8 * sizeof(struct env_meta),
     TXN_ID_BIT = 8 * offsetof(struct env_meta, txn_id),
     MAIN_ROOT_BIT = 8 * offsetof(struct env_meta, main.root),
+    MAIN_ENTRIES_BIT = 8 * offsetof(struct env_meta, main.entries),
     FREE_ROOT_BIT = 8 * offsetof(struct env_meta, free.root),
     LAST_PAGE_BIT = 8 * offsetof(struct env_meta, last_page),
     SAMPLE = 24, /* A quick sweep tries one in so many of the other bits. */
@@ -334,6 +335,24 @@ static void assert_sound_and_understood(const char *name)
     (void)close(f.fd);
 }
 
+/* LMDB copies the counts of the newest meta page into the next one. */
+static void F117_a_flip_that_later_commits_have_copied_is_restored_in_both_pages(void **state)
+{
+    (void)state;
+    MDB_env *env = open_env("env");
+    for (unsigned i = 0; i < 10; i++)
+        commit_at_random(env, 10);
+    const struct file f = open_file("env");
+    flip(&f, f.meta[1].txn_id > f.meta[0].txn_id, MAIN_ENTRIES_BIT + 17);
+    for (unsigned i = 0; i < 2; i++)
+        commit_at_random(env, 10);
+    mdb_env_close(env);
+    assert_int_equal(env_meta_check(f.fd, "env", &why), -EUCLEAN);
+    assert_int_equal(env_meta_repair(f.dir, &why), 1);
+    assert_sound_and_understood("env");
+    (void)close(f.fd);
+}
+
 /* The pages of the commit are on the disk, but its meta page is not. */
 static void check_commit_and_power_cut(MDB_env *env, uint32_t changes_max)
 {
@@ -416,6 +435,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(F117_a_flipped_bit_stops_each_reader_and_is_restored),
         TEST(F117_a_node_writes_on_after_a_flip_in_a_field_that_is_not_checked),
+        TEST(F117_a_flip_that_later_commits_have_copied_is_restored_in_both_pages),
         TEST(F117_no_transaction_and_no_power_cut_looks_like_a_flipped_bit),
         TEST(F117_a_flip_in_a_root_page_does_not_change_what_a_meta_page_points_to),
         TEST(F117_more_damage_to_a_transaction_number_is_refused_and_left_alone),
