@@ -9,12 +9,13 @@
 
 enum { NETWORK_BYTES = 8 };
 
-void http_places_init(struct http_places *p)
+void http_places_init(struct http_places *p, size_t few)
 {
-    TAILQ_INIT(&p->vouched);
+    p->few = few;
     for (size_t i = 0; i < HTTP_CROWDS; i++) {
         TAILQ_INIT(&p->crowds[i]);
         TAILQ_INIT(&p->answered[i]);
+        TAILQ_INIT(&p->unfinished[i]);
     }
     base_random(&p->secret, sizeof p->secret);
 }
@@ -53,7 +54,7 @@ void http_places_enter(struct http_places *p, struct http_connection *c, uint64_
 {
     if (c->vouched) {
         const bool is_answered = c->state == CONN_IDLE || c->state == CONN_LINGER;
-        c->waits = is_answered ? &p->answered[c->org] : &p->vouched;
+        c->waits = is_answered ? &p->answered[c->org] : &p->unfinished[c->org];
     } else {
         c->waits = &p->crowds[c->crowd];
         p->sizes[c->crowd]++;
@@ -80,21 +81,38 @@ static bool is_past_grace(const struct http_connection *c, uint64_t now_ms)
     return c != NULL && now_ms - c->waits_since_ms >= HTTP_GRACE_MS;
 }
 
-static bool may_close_answered(const struct http_connection *c, bool has_grace, uint64_t now_ms)
+static bool has_few(const struct http_places *p, const struct http_connection *c)
+{
+    return p->of_org[c->org] <= p->few;
+}
+
+typedef bool closing_rule(const struct http_places *p, const struct http_connection *c,
+                          uint64_t now_ms);
+
+static bool may_close_answered(const struct http_places *p, const struct http_connection *c,
+                               uint64_t now_ms)
 {
     /* The end of an answer may still be queued when its connection becomes idle. */
-    if (has_grace || http_transport_queued(&c->transport) > 0)
+    if (has_few(p, c) || http_transport_queued(&c->transport) > 0)
         return is_past_grace(c, now_ms);
     return true;
 }
 
-static struct http_connection *first_answered(const struct http_places *p, size_t few,
-                                              uint64_t now_ms)
+static bool may_close_unfinished(const struct http_places *p, const struct http_connection *c,
+                                 uint64_t now_ms)
+{
+    return is_past_grace(c, now_ms) && (p->strangers == 0 || !has_few(p, c));
+}
+
+/* Of the oldest connection in each org's list, returns the largest org's that may be closed. */
+static struct http_connection *first_of_orgs(const struct http_places *p,
+                                             const struct http_waiting lists[HTTP_CROWDS],
+                                             closing_rule *may_close, uint64_t now_ms)
 {
     struct http_connection *first = NULL;
     for (size_t org = 0; org < HTTP_CROWDS; org++) {
-        struct http_connection *c = TAILQ_FIRST(&p->answered[org]);
-        if (c == NULL || !may_close_answered(c, p->of_org[org] <= few, now_ms))
+        struct http_connection *c = TAILQ_FIRST(&lists[org]);
+        if (c == NULL || !may_close(p, c, now_ms))
             continue;
         if (first == NULL || p->of_org[org] > p->of_org[first->org])
             first = c;
@@ -102,7 +120,16 @@ static struct http_connection *first_answered(const struct http_places *p, size_
     return first;
 }
 
-struct http_connection *http_places_first(const struct http_places *p, size_t few, uint64_t now_ms)
+static struct http_connection *first_vouched(const struct http_places *p, uint64_t now_ms)
+{
+    struct http_connection *answered = first_of_orgs(p, p->answered, may_close_answered, now_ms);
+    if (answered != NULL)
+        return answered;
+    return first_of_orgs(p, p->unfinished, may_close_unfinished, now_ms);
+}
+
+struct http_connection *http_places_first(const struct http_places *p, size_t few_strangers,
+                                          uint64_t now_ms)
 {
     size_t largest = 0;
     for (size_t i = 1; i < HTTP_CROWDS; i++)
@@ -111,11 +138,9 @@ struct http_connection *http_places_first(const struct http_places *p, size_t fe
     struct http_connection *stranger = TAILQ_FIRST(&p->crowds[largest]);
     if (is_past_grace(stranger, now_ms))
         return stranger;
-    struct http_connection *answered = p->strangers <= few ? first_answered(p, few, now_ms) : NULL;
-    if (answered != NULL)
-        return answered;
-    if (p->sizes[largest] > HTTP_CROWD_FEW)
-        return stranger;
-    struct http_connection *vouched = TAILQ_FIRST(&p->vouched);
-    return p->strangers == 0 && is_past_grace(vouched, now_ms) ? vouched : NULL;
+    struct http_connection *vouched =
+        p->strangers <= few_strangers ? first_vouched(p, now_ms) : NULL;
+    if (vouched != NULL)
+        return vouched;
+    return p->sizes[largest] > HTTP_CROWD_FEW ? stranger : NULL;
 }

@@ -9,8 +9,10 @@
  *    Every client begins as a stranger, so one org's idle connections could otherwise keep all new
  *    clients out. A call fails if its connection is closed just as it is reused. So an org with few
  *    connections loses only those that have been idle for HTTP_GRACE_MS.
- * 3. Close the stranger of rule 1 at once, if its address has more than HTTP_CROWD_FEW strangers.
- * 4. If there are no strangers, close a vouched connection that has waited for HTTP_GRACE_MS.
+ * 3. If there are few strangers, close any other connection of the org with the most connections,
+ *    if it has waited for HTTP_GRACE_MS. This ends a request, so an org with few connections loses
+ *    one only if there are no strangers.
+ * 4. Close the stranger of rule 1 at once, if its address has more than HTTP_CROWD_FEW strangers.
  *
  * Addresses and orgs are each counted in HTTP_CROWDS groups. Two that share a group count as one.
  */
@@ -28,16 +30,17 @@ struct proto_uuid;
 TAILQ_HEAD(http_waiting, http_connection);
 
 struct http_places {
-    struct http_waiting crowds[HTTP_CROWDS];   /* strangers, by address */
-    struct http_waiting answered[HTTP_CROWDS]; /* idle or closing vouched connections, by org */
-    struct http_waiting vouched;               /* all other vouched connections */
+    struct http_waiting crowds[HTTP_CROWDS];     /* strangers, by address */
+    struct http_waiting answered[HTTP_CROWDS];   /* idle or closing vouched connections, by org */
+    struct http_waiting unfinished[HTTP_CROWDS]; /* all other vouched connections, by org */
     uint32_t sizes[HTTP_CROWDS];
     size_t strangers;             /* the number of strangers in all crowds */
     uint32_t of_org[HTTP_CROWDS]; /* each org's open connections, including busy ones */
+    size_t few;                   /* An org with up to so many connections has few. */
     uint64_t secret;
 };
 
-void http_places_init(struct http_places *p);
+void http_places_init(struct http_places *p, size_t few);
 /* The group of an address, as text. An IPv6 address counts by its network, its first 64 bits. */
 uint16_t http_places_crowd(const struct http_places *p, const char *address);
 /* Counts c as a connection of this org, instead of any earlier one. c must not be in a list. */
@@ -48,8 +51,9 @@ void http_places_forget(struct http_places *p, struct http_connection *c);
 /* Adds c to the list for its current state, when it starts to wait for its client. */
 void http_places_enter(struct http_places *p, struct http_connection *c, uint64_t now_ms);
 void http_places_leave(struct http_places *p, struct http_connection *c);
-/* Returns the connection to close, or NULL if there is none. `few` is the highest number of
- * connections that rule 2 treats as few. */
-struct http_connection *http_places_first(const struct http_places *p, size_t few, uint64_t now_ms);
+/* Returns the connection to close, or NULL if there is none. `few_strangers` is the highest number
+ * of strangers that rules 2 and 3 treat as few. */
+struct http_connection *http_places_first(const struct http_places *p, size_t few_strangers,
+                                          uint64_t now_ms);
 
 #endif

@@ -237,8 +237,8 @@ static void on_sweep(uv_timer_t *timer);
 /* Ends a connection that waits for its client, if there is one. */
 static void make_room(struct http_server *server)
 {
-    const size_t few = (server->config.limits.connections - 1) / NEWCOMERS_PART;
-    struct http_connection *c = http_places_first(&server->places, few, uv_now(server->loop));
+    const struct http_places *places = &server->places;
+    struct http_connection *c = http_places_first(places, places->few, uv_now(server->loop));
     if (c == NULL)
         return;
     base_log_seldom(BASE_LOG_WARN, "connections_full", "one that waited for its client was ended",
@@ -477,7 +477,7 @@ int http_server_new(struct http_server **out, uv_loop_t *loop, const struct http
     TAILQ_INIT(&server->connections);
     TAILQ_INIT(&server->dirty);
     TAILQ_INIT(&server->paced);
-    http_places_init(&server->places);
+    http_places_init(&server->places, (config->limits.connections - 1) / NEWCOMERS_PART);
     http_turns_init(&server->turns);
     int rv = uv_tcp_init(loop, &server->listener);
     if (rv) {

@@ -4,7 +4,7 @@
 set(one_thread admin alert_shares args atomic_file backup billed captured_edge certs chat_body checkpoint clock_guard
     cluster_conf conf corrections courier courier_turns crowd data_dir dead_reader disk_space divergence drift edge_config
     edge_errors estimate family findings forecast formats guard handover histogram http_memory http_parser
-    http_rules http_server intake journal load log long_texts members message money node node_config
+    http_places http_rules http_server intake journal load log long_texts members message money node node_config
     outbound outline prices profile progress pump read_on redact refusal refusals scan sections sheet sse state_sweep stripe
     health slices slow_disk targets tenure typed usage usage_store usage_zones vote_store wire zone_data)
 
@@ -58,6 +58,7 @@ hf_unit_test(ctl holdfast_ctl)
 hf_unit_test(http_memory holdfast_http)
 hf_unit_test(http_parser holdfast_http)
 hf_unit_test(http_rules holdfast_http)
+hf_unit_test(http_places holdfast_http)
 hf_unit_test(http_server holdfast_http)
 hf_unit_test(usage_store holdfast_usage)
 hf_unit_test(usage_zones holdfast_usage holdfast_admin)
