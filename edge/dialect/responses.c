@@ -46,7 +46,7 @@ static const struct edge_cost_member members[] = {
     {"storage_routing", EDGE_COST_FREE},
     {"temperature", EDGE_COST_FREE},
     {"text", EDGE_COST_FREE},
-    {"tool_choice", EDGE_COST_FREE},
+    {"tool_choice", EDGE_COST_READ},
     {"top_logprobs", EDGE_COST_FREE},
     {"top_p", EDGE_COST_FREE},
     {"truncation", EDGE_COST_FREE},

@@ -109,18 +109,29 @@ static bool read_definition(struct reader *r, yyjson_val *tool)
     return true;
 }
 
-/* A reference restores a tool. If the request does not define it, a stored conversation may. */
-static bool read_reference(struct reader *r, yyjson_val *reference)
+static bool refers_to_hosted(const struct reader *r, yyjson_val *reference)
 {
     const enum kind kind = kind_of(reference);
-    const bool is_clients = only_clients_run(reference) || (r->local[kind] && !r->hosted[kind]);
-    if (!is_clients)
-        r->lasting = reference;
-    if (!is_clients && !r->hosted[kind] && r->use == EDGE_TOOLS_RUN)
+    return !only_clients_run(reference) && (!r->local[kind] || r->hosted[kind]);
+}
+
+/* If the request does not define the tool, a stored conversation may. */
+static bool check_reference(struct reader *r, yyjson_val *reference, const char *field)
+{
+    if (refers_to_hosted(r, reference) && !r->hosted[kind_of(reference)] &&
+        r->use == EDGE_TOOLS_RUN)
         edge_parts_unbounded(&r->call->parts,
-                             "a reference to a hosted tool that the request does not define",
-                             "input", edge_tool_type(reference));
+                             "a reference to a hosted tool that the request does not define", field,
+                             edge_tool_type(reference));
     return edge_tool_check_own(r->call, reference, r->error);
+}
+
+/* A reference in an update restores a tool. */
+static bool read_reference(struct reader *r, yyjson_val *reference)
+{
+    if (refers_to_hosted(r, reference))
+        r->lasting = reference;
+    return check_reference(r, reference, "input");
 }
 
 /* ---- lists and updates ---- */
@@ -217,7 +228,26 @@ static bool read_item(struct reader *r, yyjson_val *item)
     r->has_summary |= edge_json_is(item, "compaction");
     if (yyjson_is_obj(tools) && edge_json_is(item, "configuration_update"))
         return read_update(r, tools);
+    /* This only describes a server's tools. They cannot run unless the request defines the server. */
+    if (edge_json_is(item, "mcp_list_tools")) {
+        add_overhead(r);
+        return edge_tools_check_list(r->call, tools, "tools", r->error);
+    }
     return read_list(r, tools);
+}
+
+/* `choice` is the request's, or one of the tools that it allows, which may be a namespace. */
+static bool check_choice(struct reader *r, yyjson_val *choice)
+{
+    yyjson_val *allowed = yyjson_obj_get(choice, "tools");
+    if (!edge_body_object(r->call, choice, "tool_choice", EDGE_PART_MEMBERS_MAX, r->error) ||
+        !edge_tools_check_list(r->call, allowed, "tools", r->error))
+        return false;
+    JSON_EACH_ITEM (tool, allowed) {
+        if (!check_reference(r, tool, "tool_choice") || !check_choice(r, tool))
+            return false;
+    }
+    return true;
 }
 
 /* ---- the request ---- */
@@ -309,6 +339,8 @@ bool edge_responses_read_tools(struct edge_call *call, enum edge_tool_use use,
         if (!read_item(&r, item))
             return false;
     }
+    if (!check_choice(&r, yyjson_obj_get(call->root, "tool_choice")))
+        return false;
     if (use == EDGE_TOOLS_RUN)
         add_rounds(&r);
     if (use != EDGE_TOOLS_COUNT)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The tools of a request to the Responses API. They stand in `tools`, and in items of the input:
- * `additional_tools`, `tool_search_output` and `configuration_update`.
+ * `additional_tools`, `tool_search_output` and `configuration_update`. `tool_choice` refers to them.
  *
  * A hosted tool has the same checks, hold and limit in each place. But a tool in an item becomes
  * part of the conversation. If the provider stores or compacts that, a later call can run the tool
