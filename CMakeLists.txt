@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 # Holdfast: a hard ceiling on LLM spend. One folder, one CMakeLists.txt; dependencies run one way:
 # proto <- ledger; proto <- edge; tools -> proto (and replay -> ledger/copy, core, store).
-cmake_minimum_required(VERSION 3.25)
+#
+# Holdfast is developed with GCC 16 and CMake 4.4. The packages and the image are built in a bare
+# Debian 12 or 13, which have neither, so Debian 12's GCC 12 and CMake 3.25 must work too.
+cmake_minimum_required(VERSION 3.25...4.4)
 project(holdfast VERSION 0.25.0 LANGUAGES C)
 
-set(CMAKE_C_STANDARD 11)
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)

@@ -5,8 +5,8 @@
 
 #include <errno.h>
 
-static const char head_magic[8] = "HFLOG\r\n\x1a";
-static const char trailer_magic[8] = "HFLOGEND";
+[[gnu::nonstring]] static const char head_magic[8] = "HFLOG\r\n\x1a";
+[[gnu::nonstring]] static const char trailer_magic[8] = "HFLOGEND";
 
 void log_head_put(uint8_t out[LOG_HEAD_SIZE], const struct log_file_facts *f)
 {

@@ -31,7 +31,7 @@ struct head {
 
 /* A file of format 1 has no number; it begins with an index. A later one begins with these bytes,
  * which are no index, and then with its number in four bytes. */
-static const char later_magic[8] = "HFFACTS\n";
+[[gnu::nonstring]] static const char later_magic[8] = "HFFACTS\n";
 enum { LATER_BYTES = sizeof later_magic + 4 };
 
 /* Of an open file. */

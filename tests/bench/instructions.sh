@@ -80,10 +80,10 @@ if [ "${3:-}" = --write ]; then
     exit 0
 fi
 
-# A compiler that has no lines of its own is held to gcc-12's, loosely.
+# A compiler that has no lines of its own is held to gcc-16's, loosely.
 with=$compiler tolerance=3
 if ! grep -q "^$compiler " "$baselines"; then
-    with=gcc-12 tolerance=20
+    with=gcc-16 tolerance=20
     echo "no baseline for $compiler: compared with $with"
 fi
 status=0

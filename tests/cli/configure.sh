@@ -7,7 +7,7 @@ set -u
 . "$(dirname "$0")/lib.sh"
 mkdir "$place/mbedtls"
 cat >"$place/CMakeLists.txt" <<CMAKE
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 project(dependencies C)
 include("$1/cmake/Dependencies.cmake")
 get_target_property(raft hf::raft INTERFACE_LINK_LIBRARIES)

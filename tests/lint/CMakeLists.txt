@@ -19,6 +19,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND NOT HOLDFAST_SANITIZE) # only 
     add_test(NAME lint.schedule
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/schedule.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 endif()
+add_test(NAME lint.debian_tools COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_tools.sh ${CMAKE_SOURCE_DIR})
 # The usual linters, on new files.
 add_test(NAME lint.linters COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/linters.sh --build ${CMAKE_BINARY_DIR})
 set_tests_properties(lint.linters PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 5300)

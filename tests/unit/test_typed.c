@@ -65,7 +65,7 @@ struct piece {
     const char *utf8;
     const uint16_t *utf16;
 };
-#define PIECE(s) ((struct piece){u8##s, u##s})
+#define PIECE(s) ((struct piece){(const char *)u8##s, u##s})
 
 static void encode(struct text *t, enum encoding encoding, struct piece piece)
 {
