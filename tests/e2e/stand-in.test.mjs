@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import ts from 'typescript';
+import { API, formatDiagnostics, ModuleKind } from 'typescript/sync';
 import { CARDS, startStripe } from './lib/stripe.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -106,12 +106,13 @@ test('the official client works against the stand-in', async (t) => {
 
 test('the stand-in\'s objects and parameters fit the official types', () => {
     const main = join(import.meta.dirname, 'lib/stripe.mjs');
-    const program = ts.createProgram([main], {
-        allowJs: true, checkJs: true, strict: true, noImplicitAny: false, noEmit: true, module: ts.ModuleKind.Preserve,
+    using compiler = new API();
+    const program = compiler.createProgram([main], {
+        allowJs: true, checkJs: true, strict: true, noImplicitAny: false, noEmit: true, module: ModuleKind.Preserve,
         typeRoots: [join(import.meta.dirname, 'node_modules/@types')], types: ['node'],
     });
-    const files = program.getSourceFiles().filter(({ fileName }) => fileName.startsWith(main.replace('.mjs', '')));
+    const files = program.getSourceFileNames().filter((name) => name.startsWith(main.replace('.mjs', '')));
     assert.equal(files.length, 6);
     const findings = files.flatMap((file) => program.getSemanticDiagnostics(file));
-    assert.equal(ts.formatDiagnostics(findings, ts.createCompilerHost({})), '');
+    assert.equal(formatDiagnostics(findings, program), '');
 });

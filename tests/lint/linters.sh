@@ -246,12 +246,13 @@ generate_api_types() {
         node "$here/api_types.mjs" <docs/admin-openapi.json >build/lint/admin-api.d.ts
 }
 
-# tsc also checks the old files that the new ones import. Those findings are dropped.
+# tsc also checks the old files that the new ones import. Those findings are dropped. It is TypeScript 7,
+# under another name, because openapi-typescript needs the API of version 6.
 run_tsc() {
     local output status=0
     need_npm_packages && generate_api_types || return
-    output=$("$here/node_modules/.bin/tsc" --allowJs --checkJs --strict --noEmit --pretty false \
-        --target es2023 --module preserve --moduleDetection force --skipLibCheck \
+    output=$("$here/node_modules/@typescript/native/bin/tsc" --allowJs --checkJs --strict --noEmit \
+        --pretty false --target es2023 --module preserve --moduleDetection force --skipLibCheck \
         --allowImportingTsExtensions --typeRoots "$here/node_modules/@types" --types node \
         "$@" 2>&1) || status=$?
     awk -v status=$status '

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The places of a request, by the types of the official SDKs. Nothing here comes from the edge's tables.
-import ts from 'typescript';
+import { TypeFlags } from 'typescript/sync';
 import { compileTypes } from './sdk-types.mjs';
 
 const TYPES = `
@@ -34,8 +34,8 @@ export type generateContent = {
 
 /** @returns {Record<string, Place[]>} The places of each API. */
 export function placesOfApis() {
-    const { declared, choices, isText, itemOf, typeOf, least } = compileTypes(TYPES);
-    const { Any, Unknown, NonPrimitive, Number: Figure, BooleanLike } = ts.TypeFlags;
+    const { declared, choices, isText, isConstant, itemOf, typeOf, least } = compileTypes(TYPES);
+    const { Any, Unknown, NonPrimitive, Number: Figure, BooleanLike } = TypeFlags;
     const isOpen = (type) => type.flags & (Any | Unknown | NonPrimitive) || type.getStringIndexType();
 
     // A field of a type is visited once under each field of the body.
@@ -45,7 +45,7 @@ export function placesOfApis() {
                 yield { path, put, kind: isText(type) ? 'string' : 'number' };
             } else if (itemOf(type)) {
                 yield* visit(itemOf(type), path, (value) => put([value]), seen);
-            } else if (!type.isLiteral() && !(type.flags & BooleanLike)) {
+            } else if (!isConstant(type) && !(type.flags & BooleanLike)) {
                 if (isOpen(type)) {
                     yield { path, put, kind: 'open' };
                 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists every field of the official SDKs' request types, at any depth, and reads judged-fields.txt.
-import ts from 'typescript';
+import { TypeFlags } from 'typescript/sync';
 import { compileTypes } from './sdk-types.mjs';
 
 // The part of a name before "_" is the API. Uploaded files have no fields that reach a provider.
@@ -40,8 +40,8 @@ const SOME_ID = 'voice_1'; // Google's stored voices begin like this. Other IDs 
  * @returns {Field[]}
  */
 export function fieldsOfApis(isRefused) {
-    const { declared, choices, isText, itemOf, typeOf, least } = compileTypes(TYPES);
-    const isObject = (type) => type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection) && !isText(type);
+    const { declared, choices, isText, isConstant, itemOf, typeOf, least } = compileTypes(TYPES);
+    const isObject = (type) => type.flags & (TypeFlags.Object | TypeFlags.Intersection) && !isText(type);
 
     // Returns a value that is not empty. The first value of an enum is often its default.
     function example(types) {
@@ -50,7 +50,7 @@ export function fieldsOfApis(isRefused) {
             return SOME_ID;
         }
         const type = all.at(-1);
-        if (type.flags & ts.TypeFlags.BooleanLike) {
+        if (type.flags & TypeFlags.BooleanLike) {
             return true;
         }
         return itemOf(type) ? [example(itemOf(type))] : least(type);
@@ -59,7 +59,7 @@ export function fieldsOfApis(isRefused) {
     // Returns each value that the object's field `type` can have, or one undefined.
     function tagsOf(type) {
         const field = type.getProperty('type');
-        const tags = field ? choices(typeOf(field)).filter((one) => one.isLiteral()).map((one) => one.value) : [];
+        const tags = field ? choices(typeOf(field)).filter(isConstant).map((one) => one.value) : [];
         return tags.length > 0 ? tags : [undefined];
     }
 
