@@ -177,6 +177,16 @@ ssize_t pread(int fd, void *p, size_t n, off_t at)
     return is_bad && fails(EIO) ? -1 : real(fd, p, n, at);
 }
 
+/* A fortified build calls this instead if the compiler knows the buffer's size. */
+ssize_t fortified_pread(int fd, void *p, size_t n, off_t at, size_t room) __asm__("__pread_chk");
+
+ssize_t fortified_pread(int fd, void *p, size_t n, off_t at, size_t room)
+{
+    if (n > room)
+        abort();
+    return pread(fd, p, n, at);
+}
+
 ssize_t pwrite(int fd, const void *p, size_t n, off_t at)
 {
     REAL(pwrite);

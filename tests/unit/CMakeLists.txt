@@ -51,7 +51,7 @@ hf_unit_test(env_meta holdfast_store)
 hf_unit_test(log_ahead holdfast_store)
 target_link_options(test_log_ahead PRIVATE
     -Wl,--wrap=pwrite,--wrap=fdatasync,--wrap=rename,--wrap=mdb_txn_commit,--wrap=ahead_frames_get
-    -Wl,--wrap=pread,--wrap=closedir,--wrap=fsync)
+    -Wl,--wrap=pread,--wrap=__pread_chk,--wrap=closedir,--wrap=fsync)
 hf_unit_test(log_store holdfast_store)
 target_link_options(test_log_store PRIVATE -Wl,--wrap=rename)
 hf_unit_test(ctl holdfast_ctl)

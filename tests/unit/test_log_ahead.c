@@ -253,6 +253,7 @@ static void call_once(void (**hook)(void))
 
 /* NOLINTBEGIN(bugprone-reserved-identifier) */
 __typeof__(pread) __real_pread, __wrap_pread;
+ssize_t __wrap___pread_chk(int fd, void *p, size_t n, off_t at, size_t room);
 __typeof__(closedir) __real_closedir, __wrap_closedir;
 __typeof__(pwrite) __real_pwrite, __wrap_pwrite;
 __typeof__(fdatasync) __real_fdatasync, __wrap_fdatasync;
@@ -273,6 +274,13 @@ ssize_t __wrap_pread(int fd, void *p, size_t n, off_t at)
         return __real_pread(fd, p, MIN(n, bad - from), at);
     errno = EIO;
     return -1;
+}
+
+/* A fortified build calls this instead if the compiler knows the buffer's size. */
+ssize_t __wrap___pread_chk(int fd, void *p, size_t n, off_t at, size_t room)
+{
+    assert_true(n <= room);
+    return __wrap_pread(fd, p, n, at);
 }
 
 int __wrap_closedir(DIR *d)
