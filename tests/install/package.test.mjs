@@ -152,7 +152,7 @@ test('F65_one_command_makes_the_packages', async (t) => {
     await t.test('the tar file has every library but those of glibc and GCC, and their licences', async () => {
         for (const path of [...SHIPPED.map((name) => join(moved, 'bin', name)), join(moved, 'lib/holdfast/b675346/bin/holdfast-machine')]) {
             const outside = [...(await run('ldd', [path])).stdout.matchAll(/^\t(\S+) => (.*)/gm)].filter(([, , from]) => !from.startsWith(moved));
-            assert.deepEqual(outside.map(([, name]) => name).filter((name) => !/^lib(c|m|pthread|resolv|stdc\+\+|gcc_s)\.so/.test(name)), [], path);
+            assert.deepEqual(outside.map(([, name]) => name).filter((name) => !/^lib(c|m|dl|pthread|resolv|stdc\+\+|gcc_s)\.so/.test(name)), [], path);
         }
         assert.match(text(moved, 'share/doc/holdfast/NEEDS.txt'), deb.includes('+deb12') ? / glibc 2\.34 or newer/ : / glibc 2\.\d+ or newer/);
         const licences = join(moved, 'share/doc/holdfast/licenses');

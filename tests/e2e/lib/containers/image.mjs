@@ -26,6 +26,7 @@ async function makeBase(place) {
     const libraries = [...stdout.matchAll(/(\/\S+) \(0x/g)].map((found) => found[1].replace(/^\/lib/, '/usr/lib'))
         .filter((path) => !/lib(raft|llhttp|yyjson)/.test(path) || readFileSync('/etc/debian_version', 'utf8') >= '13');
     await run('cp', ['-L', '--parents', ...commands, ...new Set(libraries), '/etc/ssl/certs/ca-certificates.crt',
+        '/etc/ld.so.cache', // for a GCC whose libraries are outside /usr/lib
         '/usr/share/zoneinfo/Europe/Amsterdam', dir]);
     await run('tar', ['-cf', `${dir}.tar`, '-C', dir, '.']);
     return `${dir}.tar`;
