@@ -12,7 +12,7 @@ import test, { after } from 'node:test';
 import { fixedChance } from '../chaos/lib/chance.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { pauseProvider } from './lib/paused.mjs';
-import { program } from './lib/place.mjs';
+import { preloading, program } from './lib/place.mjs';
 import { Tenant, chat, importPrices, nodesAgree, post, priced } from './lib/tenant.mjs';
 import { until, within } from './lib/wait.mjs';
 import { COMMANDS, NONE, QUERIES, REQUEST, STATUS, Wire, bytesOf, command, decode, query, request, uuid7 } from './lib/wire.mjs';
@@ -31,22 +31,19 @@ function port(kind, n = 1) {
     return Number(new RegExp(`^${kind} = .*:(\\d+)`, 'm').exec(section)[1]);
 }
 const openssl = spawnSync('openssl', ['version']).status === 0;
-/** How this version is told to make a certificate that is over: newer ones refuse less than a day. */
-const over = /-not_after/.test(spawnSync('openssl', ['x509', '-help'], { encoding: 'utf8' }).stderr)
-    ? ['-not_before', '20200101000000Z', '-not_after', '20200102000000Z'] : ['-days', '-1'];
+const monthAgo = { ...preloading('holdfast-calendar.so'), HOLDFAST_CALENDAR_S: String(Number(process.env.HOLDFAST_CALENDAR_S ?? 0) - 30 * 86_400) };
 
 /** A certificate for a client, by one of the cluster's authorities or one of its own. */
 function forged(name, { ca, expired }) {
     const file = (end) => certs(`${name}.${end}`);
     const call = (...args) => {
-        const { status, stderr } = spawnSync('openssl', args, { encoding: 'utf8' });
+        const { status, stderr } = spawnSync('openssl', args, { encoding: 'utf8', env: { ...process.env, ...(expired && monthAgo) } });
         assert.equal(status, 0, stderr);
     };
     call('ecparam', '-name', 'prime256v1', '-genkey', '-noout', '-out', file('key'));
     call('req', '-new', '-key', file('key'), '-subj', `/CN=${name}`, '-out', file('csr'));
     writeFileSync(file('ext'), `extendedKeyUsage=clientAuth,serverAuth${ca ? '' : '\nbasicConstraints=CA:TRUE'}\n`);
-    call('x509', '-req', '-in', file('csr'), '-out', file('crt'), '-extfile', file('ext'),
-        ...(expired ? over : ['-days', '10']),
+    call('x509', '-req', '-in', file('csr'), '-out', file('crt'), '-extfile', file('ext'), '-days', '10',
         ...(ca ? ['-CA', certs(`${ca}.crt`), '-CAkey', certs(`${ca}.key`), '-set_serial', String(Date.now())]
             : ['-signkey', file('key')]));
     return { cert: readFileSync(file('crt')), key: readFileSync(file('key')) };
