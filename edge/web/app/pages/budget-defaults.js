@@ -22,7 +22,7 @@ const MAKE_DEFAULT = /'budget put --budget "?#?(\d+)"? --default yes'/g;
 const LOWER_LIMIT = / still limits each | also binds where /;
 
 /** @param {string | null} scope */
-const noun = (scope) => SCOPES[/** @type {keyof SCOPES} */ (scope)].toLowerCase();
+const noun = (scope) => SCOPES[/** @type {keyof typeof SCOPES} */ (scope)].toLowerCase();
 
 /** @param {SubjectOf} subjectOf @param {string[]} scopes @param {Element} field */
 const forEachOf = (subjectOf, scopes, field) => onlyIf((/** @type {object} */ values) => {

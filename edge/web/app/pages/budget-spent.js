@@ -14,7 +14,7 @@ import { instantOf, localOf } from '../zone.js';
 /**
  * @typedef {Row<'budget/list'>} Budget
  * @typedef {Exclude<keyof Row<'usage'>, `${string}_${string}`>} Dimension
- * @typedef {{ scope: string, subject?: string | number, team?: string, window: keyof THIS, models?: string[], default?: boolean }} Calls
+ * @typedef {{ scope: string, subject?: string | number, team?: string, window: keyof typeof THIS, models?: string[], default?: boolean }} Calls
  *     which calls a budget counts, as `budget/put` takes it
  * @typedef {Calls & { limit?: string, mode?: string, counts?: boolean }} Wanted
  *     `counts` tells whether the budget counts the spending so far. It is undefined if that depends on other budgets.
@@ -26,7 +26,7 @@ const TYPING_MS = 250; // A name is looked up once the person stops typing.
 const HOUR_MS = 3600e3;
 const DAY_MS = 24 * HOUR_MS;
 
-/** The current window, as `usage` takes it. Hours are those of UTC, and weeks begin on Monday. @param {keyof THIS} window */
+/** The current window, as `usage` takes it. Hours are those of UTC, and weeks begin on Monday. @param {keyof typeof THIS} window */
 async function rangeOf(window) {
     if (window === 'monthly') {
         return { month: 'this' };

@@ -7,7 +7,7 @@ import { h } from '../ui/dom.js';
 import { fillIn } from '../ui/form.js';
 import { button, card, muted } from '../ui/parts.js';
 
-/** @typedef {{ name: string, window: keyof PER, limit: number, soft_limit: number, mode: string }} Template Amounts are dollars. */
+/** @typedef {{ name: string, window: keyof typeof PER, limit: number, soft_limit: number, mode: string }} Template Amounts are dollars. */
 
 /** @returns {Promise<Template[]>} */
 export const budgetTemplates = () => remember('templates', [], () => getFile('budget-templates.ndjson'));

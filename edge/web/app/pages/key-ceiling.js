@@ -68,7 +68,7 @@ export function workingBadge(key, budgets) {
 const leftOf = (budget) => [
     h('div.note', nameOf(budget)),
     bar(limitOf(budget) > 0 ? 1 - budget.left_nanos / limitOf(budget) : 1, stateOf(budget).tone),
-    h('div.note', money(budget.left_nanos), ` left ${THIS[/** @type {keyof THIS} */ (budget.window)]}`),
+    h('div.note', money(budget.left_nanos), ` left ${THIS[/** @type {keyof typeof THIS} */ (budget.window)]}`),
 ];
 
 /** @param {Budget} budget */
@@ -78,7 +78,7 @@ export const ceilingName = ({ scope, name }) => ({
 
 /** A sentence that says what can still be spent, and which budget decides that. @param {Budget} ceiling */
 export function ceilingSentence(ceiling) {
-    const left = [money(ceiling.left_nanos), ` left ${THIS[/** @type {keyof THIS} */ (ceiling.window)]}`];
+    const left = [money(ceiling.left_nanos), ` left ${THIS[/** @type {keyof typeof THIS} */ (ceiling.window)]}`];
     if (stopsCalls(ceiling)) {
         return h('span.caution', `Calls are refused by ${ceilingName(ceiling)}, which has `, left, '.');
     }

@@ -85,7 +85,7 @@ function kindOf({ scope, selector, name, label, team_name: team }, isMine) {
 }
 
 /** Most budgets refuse calls at their limit, and need no note. @param {Budget} budget */
-const modeNote = ({ mode }) => mode !== 'hard_block' && h('div', MODES[/** @type {keyof MODES} */ (mode)]);
+const modeNote = ({ mode }) => mode !== 'hard_block' && h('div', MODES[/** @type {keyof typeof MODES} */ (mode)]);
 
 /** @param {Me} me @param {Person} person @param {Budget} budget @param {Budget[]} budgets from budgetsOf */
 export function budgetActions(me, person, budget, budgets) {
@@ -101,7 +101,7 @@ export function budgetActions(me, person, budget, budgets) {
 /** Says how much the lead has to divide. @param {Person} person @param {Budget[]} budgets */
 function teamNote({ team }, budgets) {
     const ceiling = ceilingOf({ team }, budgets.filter(({ scope }) => scope === 'team'));
-    return ceiling && h('div.note', 'The whole team has ', money(ceiling.left_nanos), ` left ${THIS[/** @type {keyof THIS} */ (ceiling.window)]}`);
+    return ceiling && h('div.note', 'The whole team has ', money(ceiling.left_nanos), ` left ${THIS[/** @type {keyof typeof THIS} */ (ceiling.window)]}`);
 }
 
 /**

@@ -19,7 +19,7 @@ const COUNTS_ALL = 0.99; // A budget and a report are not read at the same insta
 /** @param {Budget} budget @param {unknown[]} notes */
 const leftOf = (budget, ...notes) => figure('Left to spend', money(budget.left_nanos), [
     bar(1 - (budget.left_nanos / limitOf(budget) || 0), stateOf(budget).tone),
-    'Of ', money(limitOf(budget)), ` ${THIS[/** @type {keyof THIS} */ (budget.window)]}`,
+    'Of ', money(limitOf(budget)), ` ${THIS[/** @type {keyof typeof THIS} */ (budget.window)]}`,
     notes, isRefusing(budget) && forecastNote(budget),
 ]);
 
