@@ -1,4 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
+# Since GCC 15, an initialiser zeroes the rest of a union only on request. Nodes from all compilers
+# must decide alike, so every build asks for it.
+if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_GREATER_EQUAL 15)
+    add_compile_options(-fzero-init-padding-bits=unions)
+endif()
+
 # The hardening that Debian gives its own packages, for every optimised build without a sanitizer.
 # Fortified functions need the optimiser, and would hide errors from the sanitizers.
 # tests/install/lib/hardening.mjs reads the result from the packaged programs.

@@ -191,9 +191,10 @@ need_build() {
         return 1
     fi
     # clang cannot read GCC's precompiled headers. Without them, a missing #include shows, too.
+    # It also lacks GCC's option for unions.
     mkdir -p "$build/tidy"
-    sed -E 's/ -include [^=]*cmake_pch\.h(\\")?//' "$build/compile_commands.json" \
-        >"$build/tidy/compile_commands.json"
+    sed -E -e 's/ -include [^=]*cmake_pch\.h(\\")?//' -e 's/ -fzero-init-padding-bits=unions//' \
+        "$build/compile_commands.json" >"$build/tidy/compile_commands.json"
 }
 
 tidy_each() { # tidy_each OPTION FILE...
