@@ -31,7 +31,10 @@ function port(kind, n = 1) {
     return Number(new RegExp(`^${kind} = .*:(\\d+)`, 'm').exec(section)[1]);
 }
 const openssl = spawnSync('openssl', ['version']).status === 0;
-const monthAgo = { ...preloading('holdfast-calendar.so'), HOLDFAST_CALENDAR_S: String(Number(process.env.HOLDFAST_CALENDAR_S ?? 0) - 30 * 86_400) };
+const monthAgo = {
+    ...('HOLDFAST_CALENDAR_S' in process.env ? {} : preloading('holdfast-calendar.so')), // tests/at-noon preloads it too
+    HOLDFAST_CALENDAR_S: String(Number(process.env.HOLDFAST_CALENDAR_S ?? 0) - 30 * 86_400),
+};
 
 /** A certificate for a client, by one of the cluster's authorities or one of its own. */
 function forged(name, { ca, expired }) {

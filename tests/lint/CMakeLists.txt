@@ -20,6 +20,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND NOT HOLDFAST_SANITIZE) # only 
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/schedule.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 endif()
 add_test(NAME lint.debian_tools COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_tools.sh ${CMAKE_SOURCE_DIR})
+set_tests_properties(lint.debian_tools PROPERTIES TIMEOUT 1200) # a whole build, beside the linters
 # The usual linters, on new files.
 add_test(NAME lint.linters COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/linters.sh --build ${CMAKE_BINARY_DIR})
 set_tests_properties(lint.linters PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 5300)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # usage: debian_tools.sh SOURCE
 # Builds what tests/run builds by default, with Debian's own GCC and CMake. They make the packages and
-# the image, and they are older than the tools of the other stages.
+# the image, and may be older than the tools of the other stages.
 set -euo pipefail
 
 work=$(mktemp -d)

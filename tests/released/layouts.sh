@@ -19,7 +19,7 @@ messages=$(sed -n 's/^PROTO_DECLARE(\(.*\))$/X(\1)/p' proto/*.h proto/message/*.
     ledger/copy/seed_messages.h | xargs)
 records=$(sed -n 's/^struct .*\(core_[a-z_]*\) {.*/\1/p' ledger/core/record*.h |
     grep -vx 'core_key\|core_table_facts' | xargs)
-"${CC:-cc}" -std=gnu11 -I. "$@" -g -fno-eliminate-unused-debug-types "-DMESSAGES=$messages" \
+"${CC:-cc}" -std=gnu2x -I. "$@" -g -fno-eliminate-unused-debug-types "-DMESSAGES=$messages" \
     -o "$work/layouts" "$here/layouts.c" proto/level.c
 "$work/layouts" >"$work/lists"
 latest=$(sed -n 's/^latest //p' "$work/lists")
