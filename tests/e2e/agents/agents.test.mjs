@@ -35,7 +35,7 @@ const agents = {
     },
     cline: {
         folder: `@cline/cli-linux-${process.arch}/bin`,
-        more: '\ncline --act --auto-approve true "make a file"',
+        more: '\nCLINE_TRUST_WORKSPACE=1 cline --act --auto-approve true "make a file"',
         tool: `run_commands=${JSON.stringify({ commands: [COMMAND] })}`,
         habits: { whenBroken: /connection was closed/ }, // it gets no error event
     },

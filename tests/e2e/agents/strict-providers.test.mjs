@@ -24,7 +24,7 @@ const AGENTS = {
     },
     cline: {
         folder: `@cline/cli-linux-${process.arch}/bin`,
-        command: 'cline --act --auto-approve true',
+        command: 'CLINE_TRUST_WORKSPACE=1 cline --act --auto-approve true',
         tool: { name: 'run_commands', inputOf: (step) => ({ commands: [`echo ${step} >> made`] }) },
     },
 };
