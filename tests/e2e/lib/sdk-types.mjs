@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { createFileSystemLayer } from 'typescript/fs';
 import { API, ModuleKind, SymbolFlags, TypeFlags } from 'typescript/sync';
 
-// The compiler is another process, so each question is asked only once.
-function remembered(ask) {
-    const answers = new Map();
-    return (question) => answers.getOrInsertComputed(question, ask);
+// Caches the results, because each query is a round trip to the compiler's process.
+function memoize(query) {
+    const cache = new Map();
+    return (key) => cache.getOrInsertComputed(key, query);
 }
 
 /**
@@ -24,11 +24,11 @@ export function compileTypes(source) {
     const [{ program, checker }] = snapshot.getProjects();
     const { String: Text, Number: Figure, Null, Undefined, BooleanLike } = TypeFlags;
 
-    const choices = remembered((type) => (type.isUnionType() ? type.getTypes() : [type]).filter((one) => !(one.flags & (Null | Undefined))));
+    const choices = memoize((type) => (type.isUnionType() ? type.getTypes() : [type]).filter((one) => !(one.flags & (Null | Undefined))));
     const isText = (type) => (type.isIntersectionType() ? type.getTypes() : [type]).some((one) => one.flags & Text);
     const isConstant = (type) => type.isStringLiteralType() || type.isNumberLiteralType();
-    const itemOf = remembered((type) => checker.isArrayType(type) && checker.getTypeArguments(type)[0]);
-    const typeOf = remembered((field) => checker.getTypeOfSymbol(field));
+    const itemOf = memoize((type) => checker.isArrayType(type) && checker.getTypeArguments(type)[0]);
+    const typeOf = memoize((field) => checker.getTypeOfSymbol(field));
 
     // A small value has the required fields, and those that tell what an object is.
     function least(types) {
