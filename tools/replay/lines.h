@@ -7,8 +7,6 @@
 #include "proto/base/terminal.h"
 
 #define LINES_INDENT "         " /* As wide as the column of labels. */
-/* Scripts may match the released wording, so only a terminal gets a reworded line. */
-#define LINES_WORDING(terminal, piped) (base_is_for_person(STDOUT_FILENO) ? (terminal) : (piped))
 
 /* Works like printf. On a terminal, it wraps at spaces to fit 80 columns, but never inside single
  * quotes, which enclose commands. A line can be printed in pieces, all through this function. */

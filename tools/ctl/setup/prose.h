@@ -14,9 +14,6 @@ static inline bool prose_is_for_person(const struct ctl *c)
     return !c->json && base_is_for_person(STDOUT_FILENO);
 }
 
-/* Scripts may match the released wording, so only a terminal gets a reworded sentence. */
-#define PROSE(c, terminal, piped) (prose_is_for_person(c) ? (terminal) : (piped))
-
 /* Prints `prefix`, one paragraph and a newline. On a terminal, further lines align with the end of
  * the prefix, and a command after a colon gets its own line, which is never broken. */
 void prose_print(struct ctl *c, FILE *to, const char *prefix, const char *format, ...)
