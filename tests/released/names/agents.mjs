@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of the tour for releases with feature level 12 or higher: child keys, paid tools, shared providers and
+// The part of the tour for child keys, paid tools, shared providers and
 // the org's file. `tour` is the ServiceTour, whose edge runs.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of the tour for releases with feature level 18 or higher: the strict ceiling, rate limits of models, blocked
+// The part of the tour for the strict ceiling, rate limits of models, blocked
 // keys, the mail server, and a restore from a backup alone. `tour` is the ServiceTour.
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';

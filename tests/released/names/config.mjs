@@ -45,7 +45,6 @@ entra_tenant = t\nentra_client_id = c\nentra_client_secret_file = stripe.key\n`,
     },
 });
 
-/** Use this only if the release reads [outbound]. An older release ignores that section, so every key would look valid. */
 export const outboundSection = (cluster) => ({
     'edge-1.conf': { reader: check(cluster, 'holdfast-edge', 'edge-1.conf'), sections: bare('outbound') },
 });

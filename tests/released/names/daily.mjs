@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of the tour for releases with feature level 15 or higher: later budgets and pages, backups, and the daily
+// The part of the tour for later budgets and pages, backups, and the daily
 // job. `tour` is the ServiceTour.
 import { Program, run } from '../../e2e/lib/process.mjs';
 import { each } from './tour.mjs';

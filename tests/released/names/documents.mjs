@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a short run cannot show: all error codes and header fields, and the fields of requests. They come
 // from the source. openapi.test.mjs and admin.test.mjs compare these documents with a running edge.
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Calls visit(path, schema) for a schema and for each part of it. */
@@ -40,13 +40,10 @@ function addApi(names, api, document) {
 
 export function gatherDocuments(names, source) {
     for (const [api, file] of [['edge', 'docs/openapi.json'], ['admin API', 'docs/admin-openapi.json']]) {
-        if (existsSync(join(source, file))) {
-            addApi(names, api, JSON.parse(readFileSync(join(source, file), 'utf8')));
-        }
+        addApi(names, api, JSON.parse(readFileSync(join(source, file), 'utf8')));
     }
-    // reference.test.mjs compares this page with the programs. Releases up to 0.10.0 have the second one.
-    const metrics = ['docs/reference/metrics.md', 'docs/monitoring.md'].map((name) => join(source, name)).find(existsSync);
-    for (const [, metric] of metrics ? readFileSync(metrics, 'utf8').matchAll(/^\| `(holdfast_\w+)/gm) : []) {
+    // reference.test.mjs compares this page with the programs.
+    for (const [, metric] of readFileSync(join(source, 'docs/reference/metrics.md'), 'utf8').matchAll(/^\| `(holdfast_\w+)/gm)) {
         names.add('described metrics', metric);
     }
     for (const [, code] of readFileSync(join(source, 'proto/codes.h'), 'utf8').matchAll(/^ +X\(\d+, (\w+), \d+,/gm)) {

@@ -27,9 +27,7 @@ async function secondPart(t, commands, candidates) {
     await tour.start();
     await tour.tenants();
     await gatherConfig(names, cluster, serviceSections(cluster), candidates);
-    if (names.has('flags holdfastctl setup', '--proxy')) {
-        await gatherConfig(names, cluster, outboundSection(cluster), candidates);
-    }
+    await gatherConfig(names, cluster, outboundSection(cluster), candidates);
     await tour.operator();
     await tour.setUp();
     const first = (await openFixture(t, 'b675346', { bin: cluster.bin })).cluster;
@@ -51,10 +49,8 @@ export async function gather(t, { source, bin, candidates }) {
     const commands = new Commands(names, cluster);
     try {
         await firstPart(t, commands, candidates);
-        if (names.has('commands', 'holdfastctl batch list')) {
-            const second = Cluster.make(t, { nodes: 1, edges: 1, bin, env: environment, initArgs: ['--web-port', '0'] });
-            await secondPart(t, new Commands(names, second, commands.failures), candidates);
-        }
+        const second = Cluster.make(t, { nodes: 1, edges: 1, bin, env: environment, initArgs: ['--web-port', '0'] });
+        await secondPart(t, new Commands(names, second, commands.failures), candidates);
     } catch (error) {
         throw new Error([error.message, ...commands.failures].join('\n'), { cause: error });
     }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Commands, flags and environment variables, from the --help of each program and command.
-import { existsSync } from 'node:fs';
 import { run } from '../../e2e/lib/process.mjs';
 
 const PROGRAMS = ['holdfastctl', 'holdfast-ledger', 'holdfast-edge', 'holdfast-replay', 'holdfast-hold', 'holdfast-run', 'holdfast-bench', 'holdfast-mock'];
@@ -57,7 +56,7 @@ async function addCommand(names, cluster, words, inherited) {
 }
 
 export async function gatherHelp(names, cluster) {
-    for (const program of PROGRAMS.filter((name) => existsSync(cluster.program(name)))) {
+    for (const program of PROGRAMS) {
         await addCommand(names, cluster, [program], '');
     }
 }

@@ -35,8 +35,7 @@ export async function gatherEdge(names, cluster, keys) {
         }
         return answer;
     };
-    const served = (route) => names.has('described routes of the edge', route);
-    for (const path of ['/v1/models', '/v1/models/small', '/healthz', '/readyz', ...served('GET /v1/model/info') ? ['/v1/model/info'] : []]) {
+    for (const path of ['/v1/models', '/v1/models/small', '/healthz', '/readyz', '/v1/model/info']) {
         await call(`GET ${path}`, path);
     }
     const input = { model: 'small', input: 'hi' };
@@ -52,7 +51,7 @@ export async function gatherEdge(names, cluster, keys) {
         '/v1/images/generations': { model: 'picture', prompt: 'hi' },
         '/v1/images/edits': { model: 'picture', prompt: 'hi', images: [{ image_url: 'data:image/png;base64,AAAA' }] },
         '/v1/audio/speech': { model: 'voice', input: 'hi', voice: 'alloy' },
-    }).filter(([one]) => served(`POST ${one}`))) {
+    })) {
         await call(`POST ${path}`, path, { body });
         await call(`POST ${path}, unknown key`, path, { body, key: 'none' });
     }
@@ -71,13 +70,11 @@ export async function gatherEdge(names, cluster, keys) {
     for (const key of ['none', 'narrow', 'tight', 'poor', 'paused', 'revoked']) {
         await talk(`key ${key}`, { key });
     }
-    if (names.has('commands', 'holdfastctl limit put')) {
-        await talk('key slow', { key: 'slow' });
-        await talk('key slow, again', { key: 'slow' });
-        await talk('blocked customer', {}, { user: 'mallory' });
-        await talk('guardrail redacts', { key: 'guarded' }, { text: 'ann@example.com' });
-        await talk('guardrail blocks', { key: 'guarded' }, { text: 'zebra' });
-    }
+    await talk('key slow', { key: 'slow' });
+    await talk('key slow, again', { key: 'slow' });
+    await talk('blocked customer', {}, { user: 'mallory' });
+    await talk('guardrail redacts', { key: 'guarded' }, { text: 'ann@example.com' });
+    await talk('guardrail blocks', { key: 'guarded' }, { text: 'zebra' });
     await call('unknown path', '/nothing');
     await call('wrong method', '/v1/embeddings');
     return settled.headers;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of the tour for releases with feature level 17 or higher: leads, finance, the sign-in from a terminal, and
+// The part of the tour for leads, finance, the sign-in from a terminal, and
 // the commands for a lost machine. `tour` is the ServiceTour.
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';

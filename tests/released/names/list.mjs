@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// A list of names, its text form, and what one list has lost of another. Each name belongs to a place,
+// A list of names, its text form, and what one list has broken of another. Each name belongs to a place,
 // such as "json holdfastctl key list", and may have types.
-
-/** In a list of changes, this type marks a name that the earlier list had. */
-const GONE = '(gone)';
 
 const typesText = (types) => [...types].sort().join('|');
 
 export class Names {
     places = new Map(); // place -> name -> Set of types
+    breaks = new Set(); // "[PLACE] NAME" of each name whose line gives a reason to break it
 
     add(place, name, ...types) {
         const names = this.places.get(place) ?? this.places.set(place, new Map()).get(place);
@@ -55,46 +53,6 @@ export class Names {
         text.split(/\r?\n/, 1)[0].split(',').filter(Boolean).forEach((name, i) => this.add(place, name, `column ${i + 1}`));
     }
 
-    /** Returns the names that are new, have other types or are gone since the list `earlier`. */
-    changesSince(earlier) {
-        const changes = new Names();
-        for (const [place, name, types] of this) {
-            if (!earlier.#hasTyped(place, name, types)) {
-                changes.add(place, name, ...types);
-            }
-        }
-        for (const [place, name] of earlier) {
-            if (!this.has(place, name)) {
-                changes.add(place, name, GONE);
-            }
-        }
-        return changes;
-    }
-
-    /** Returns the list that results from these changes. This undoes `changesSince`. */
-    withChanges(changes) {
-        const names = new Names();
-        const kept = [...this].filter(([place, name]) => !changes.has(place, name));
-        const changed = [...changes].filter(([, , types]) => !types.has(GONE));
-        for (const [place, name, types] of [...kept, ...changed]) {
-            names.add(place, name, ...types);
-        }
-        return names;
-    }
-
-    #hasTyped(place, name, types) {
-        return this.has(place, name) && typesText(this.places.get(place).get(name)) === typesText(types);
-    }
-
-    /** Yields the place, the name and the types of each name. */
-    * [Symbol.iterator]() {
-        for (const [place, names] of this.places) {
-            for (const [name, types] of names) {
-                yield [place, name, types];
-            }
-        }
-    }
-
     toString() {
         return [...this.places.keys()].sort().map((place) => `[${place}]\n${this.of(place).sort().map((name) => {
             const types = typesText(this.places.get(place).get(name));
@@ -109,21 +67,38 @@ export class Names {
             if (/^\[\w.*\]$/.test(line)) {
                 place = line.slice(1, -1);
             } else {
-                const [name, types] = line.split(': ');
+                const [entry, reason] = line.split(' # '), [name, types] = entry.split(': ');
                 names.add(place, name, ...types?.split('|') ?? []);
+                if (reason?.trim()) {
+                    names.breaks.add(`[${place}] ${name}`);
+                }
             }
         }
         return names;
     }
 }
 
-/** Each name of `old` that `today` lacks or gives another type: {name: "[PLACE] NAME", what}. */
-export function lost(old, today) {
-    return [...old.places].flatMap(([place, names]) => [...names].flatMap(([name, types]) => {
-        const found = today.places.get(place)?.get(name);
-        if (found && typesText(found) === typesText(types)) {
-            return [];
+/** Returns how `today` has changed a name, or null if the name still has these types. */
+function changeOf(today, place, name, types) {
+    const found = today.places.get(place)?.get(name);
+    if (!found) {
+        return 'is gone';
+    }
+    return typesText(found) === typesText(types) ? null : `was ${typesText(types)}, is ${typesText(found)}`;
+}
+
+/** Returns a line for each name of `released` that `today` breaks without a reason, and for each needless reason. */
+export function problemsOf(released, today) {
+    const problems = [];
+    for (const [place, names] of released.places) {
+        for (const [name, types] of names) {
+            const key = `[${place}] ${name}`, change = changeOf(today, place, name, types);
+            if (change && !released.breaks.has(key)) {
+                problems.push(`${key} ${change}`);
+            } else if (!change && released.breaks.has(key)) {
+                problems.push(`${key} has a reason for a break, but is unchanged`);
+            }
         }
-        return [{ name: `[${place}] ${name}`, what: found ? `was ${typesText(types)}, is ${typesText(found)}` : 'is gone' }];
-    }));
+    }
+    return problems;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The second part of the tour, for releases with feature level 7 or higher: people, payments, batches and
+// The second part of the tour: people, payments, batches and
 // the operator's tools. It has a cluster of its own, so that the first part keeps its answers. A command
 // of the first part gets a variant here.
 import { once } from 'node:events';
@@ -34,11 +34,6 @@ export class ServiceTour {
     constructor(t, commands) {
         Object.assign(this, { t, commands, names: commands.names, cluster: commands.cluster });
         this.ctl = commands.ctl.bind(commands);
-        this.hasDailyJob = this.names.has('commands', 'holdfastctl daily');
-        this.hasLeads = this.names.has('flags holdfastctl member set', '--lead');
-        this.hasCeiling = this.names.has('flags holdfastctl org set', '--ceiling');
-        this.hasInteractions = this.names.has('described routes of the edge', 'POST /v1beta/interactions');
-        this.hasTiers = this.names.has('flags holdfastctl budget put', '--default');
     }
 
     write(name, text) {
@@ -72,9 +67,7 @@ export class ServiceTour {
         writeFileSync(conf, text + this.provider.section(text, 'org = acme\nmember = groups:staff'));
         appendFileSync(conf, `[people]\ntoken_file = people.token\nsign_up = open\nshow_links = true\n[batches]\ntoken_file = batches.token\npoll_ms = 100
 [otel]\nendpoint = http://127.0.0.1:9\nsample_percent = 0\n`);
-        if (this.hasLeads) {
-            appendFileSync(conf, '[people]\nterminal_sign_in = true\n');
-        }
+        appendFileSync(conf, '[people]\nterminal_sign_in = true\n');
         this.write('prices.json', JSON.stringify({
             ...PRICES, whisper: priced({ mode: 'audio_transcription', input_cost_per_second: 1e-4 }),
             rerank: priced({ mode: 'rerank', input_cost_per_token: 1e-6, max_input_tokens: 8000 }),
@@ -173,7 +166,7 @@ export class ServiceTour {
         await org('statement --customer ann --markup 20%', ' --customer');
     }
 
-    /** What feature levels 8 and 9 have brought. */
+    /** Access rules, SCIM and provisional prices. */
     async later({ org, send, name }) {
         await each(['team set --team lab --models small', 'batch set --shared-list yes', 'batch quota'], org);
         await send('statement all');
@@ -193,32 +186,18 @@ export class ServiceTour {
         await each(orgs, (one) => this.reports(one));
         this.proven = orgs[1].uuid;
         await gatherLitellm(this.names, cluster, (await cluster.ctl('token', 'create', '--org', 'acme', '--label', 'scripts')).admin_token);
-        if (this.names.has('commands', 'holdfastctl team set')) {
-            await each(orgs, (one) => this.later(one));
-            await this.ctl('price rebate');
-        }
-        if (this.names.has('commands', 'holdfastctl child list')) {
-            await each(orgs, (one) => gatherChildren(this, one));
-            await gatherProviders(this);
-            await gatherOrgFile(this);
-        }
-        if (this.hasDailyJob) {
-            await each(orgs, gatherLaterBudgets);
-            await gatherLaterPages(this);
-        }
-        if (this.hasLeads) {
-            await each(orgs, gatherLeads);
-            await gatherTerminalSignIn(this, orgs[1]);
-        }
-        if (this.hasCeiling) {
-            await each(orgs, gatherCeiling);
-        }
-        if (this.hasInteractions) {
-            await gatherInteractions(this.names, cluster, orgs[0].key);
-        }
-        if (this.hasTiers) {
-            await each(orgs, gatherTiers);
-        }
+        await each(orgs, (one) => this.later(one));
+        await this.ctl('price rebate');
+        await each(orgs, (one) => gatherChildren(this, one));
+        await gatherProviders(this);
+        await gatherOrgFile(this);
+        await each(orgs, gatherLaterBudgets);
+        await gatherLaterPages(this);
+        await each(orgs, gatherLeads);
+        await gatherTerminalSignIn(this, orgs[1]);
+        await each(orgs, gatherCeiling);
+        await gatherInteractions(this.names, cluster, orgs[0].key);
+        await each(orgs, gatherTiers);
         for (const { send, name } of orgs) {
             await cluster.ctl('org', 'create', '--name', `${name}-gone`);
             await send(`org delete --org ${name}-gone --confirm ${name}-gone`);
@@ -238,9 +217,7 @@ export class ServiceTour {
             `price update --from http://127.0.0.1:${catalogue.address().port}/prices.json --yes`, 'price rollback', 'price versions', 'heads close', 'heads'], this.ctl);
         const { heads } = addAnswer(this.names, 'dashboard GET /heads', (await ask(this.names, 'dashboard GET /heads', `${cluster.made.web}/heads`)).text);
         await cluster.endEdge(1);
-        if (this.hasLeads) {
-            await gatherLostMachine(this);
-        }
+        await gatherLostMachine(this);
         await cluster.endNode(1);
         await commands.program(`holdfast-replay --data data/node-1 --prove ${this.receipt} --org ${this.proven} --out charge.proof`, ' --prove');
         await commands.program(`holdfast-replay --check-proof charge.proof --head ${heads.at(-1).hash}`, ' --check-proof');
@@ -262,17 +239,11 @@ export class ServiceTour {
             OPENAI_API_KEY: 'sk-of-the-mock', OPENAI_BASE_URL: cluster.providerUrl, ANTHROPIC_API_KEY: '', ANTHROPIC_BASE_URL: 'http://127.0.0.1:9',
         });
         await this.ctl(`setup --dir machine ${FREE_PORTS.join(' ')}`);
-        if (this.hasDailyJob) {
-            await gatherDailyJob(this);
-        }
-        if (this.hasCeiling) {
-            await gatherRestoredMachine(this);
-        }
+        await gatherDailyJob(this);
+        await gatherRestoredMachine(this);
         await each(['grow --dir machine --hosts 127.0.0.1,127.0.0.2,127.0.0.3',
             'add-edge --dir machine --host 127.0.0.4', 'certs renew --dir machine', 'expose --dir machine --host localhost --listen 127.0.0.1'], this.ctl);
         await this.ctl('certs renew --dir machine --name edge-10', ' --name');
-        if (this.hasInteractions) { // The same release began to find added edges by their names.
-            await this.ctl('certs revoke edge-10 --out machine/certs --config machine', ' of an added edge');
-        }
+        await this.ctl('certs revoke edge-10 --out machine/certs --config machine', ' of an added edge');
     }
 }

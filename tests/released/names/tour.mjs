@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One short life of a cluster, in which each command runs at least once. The lists of the releases were
+// One short life of a cluster, in which each command runs at least once. The stored list of names was
 // made by this tour: add steps, but keep what the present ones answer.
 import { appendFileSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,7 +35,6 @@ export class Tour {
     constructor(t, commands) {
         Object.assign(this, { t, commands, names: commands.names, cluster: commands.cluster });
         this.ctl = commands.ctl.bind(commands);
-        this.hasWeb = this.names.has('flags holdfastctl init', '--web-port');
     }
 
     path(name) {
@@ -46,7 +45,7 @@ export class Tour {
         const { cluster } = this;
         const [web, edge, node] = await freePorts(3);
         this.ports = { web, edge, node };
-        cluster.initArgs = this.hasWeb ? ['--web-port', String(web)] : [];
+        cluster.initArgs = ['--web-port', String(web)];
         await cluster.init();
         this.names.addJson('json holdfastctl init', cluster.made);
         const edit = (name, from, to) => writeFileSync(this.path(name), readFileSync(this.path(name), 'utf8').replace(from, to));
@@ -57,11 +56,9 @@ export class Tour {
         appendFileSync(this.path('edge-1.conf'), '\n[route small]\nprovider = mock\n');
         await Promise.all([1, 2, 3].map((n) => cluster.startNode(n)));
         await this.lead(1);
-        if (this.hasWeb) {
-            this.receivers = await startReceivers(this.t, cluster);
-            addCourier(cluster, 1, this.receivers, 10000);
-            edit('edge-1.conf', '[provider mock]\n', '$&dialects = chat completions embeddings messages responses images audio moderations\n');
-        }
+        this.receivers = await startReceivers(this.t, cluster);
+        addCourier(cluster, 1, this.receivers, 10000);
+        edit('edge-1.conf', '[provider mock]\n', '$&dialects = chat completions embeddings messages responses images audio moderations\n');
         writeFileSync(this.path('prices.json'), JSON.stringify(PRICES));
         await this.ctl('price import prices.json --dry-run --skipped', ' --dry-run');
         await each(['price import prices.json', 'price list', 'price show large', 'price show nothing # no price'], this.ctl);
@@ -132,13 +129,11 @@ export class Tour {
         const headers = await gatherEdge(this.names, this.cluster, { ...keys, ...others });
         this.receipt = headers.get('x-holdfast-receipt');
         await org(`adjust --hold ${headers.get('x-holdfast-hold')} --amount 0.000001`);
-        if (this.hasWeb) {
-            const stop = await this.openHold(keys.stolen);
-            await org('key revoke --key stolen');
-            const { holds } = await org('hold list') ?? {};
-            await each([`hold end --hold ${holds?.[0]?.hold} --charge 0`, 'hold release --key stolen'], org);
-            stop.abort();
-        }
+        const stop = await this.openHold(keys.stolen);
+        await org('key revoke --key stolen');
+        const { holds } = await org('hold list') ?? {};
+        await each([`hold end --hold ${holds?.[0]?.hold} --charge 0`, 'hold release --key stolen'], org);
+        stop.abort();
     }
 
     async read({ name, send, org }) {
@@ -159,17 +154,12 @@ export class Tour {
         }
         await cluster.ctl('org', 'pause', '--org', 'paused');
         await each(['service make --name one --out one.token', 'service make --name two --out two.token', 'service revoke --service one'], this.ctl);
-        const ways = { acme: this.ctl };
-        if (this.hasWeb) {
-            await commands.signIn(`http://127.0.0.1:${this.ports.web}`);
-            ways.globex = commands.admin.bind(commands);
-        }
+        const ways = { acme: this.ctl, globex: commands.admin.bind(commands) };
+        await commands.signIn(`http://127.0.0.1:${this.ports.web}`);
         const orgs = await Promise.all(Object.entries(ways).map(([name, send]) => this.makeOrg(send, name)));
         await each(orgs, (one) => this.spend(one, others));
-        if (this.hasWeb) {
-            await Promise.all(orgs.map((one) => this.alerts(one)));
-            await until('the usage store', async () => (await cluster.ctl('status')).nodes.every((node) => node.usage_lag === 0));
-        }
+        await Promise.all(orgs.map((one) => this.alerts(one)));
+        await until('the usage store', async () => (await cluster.ctl('status')).nodes.every((node) => node.usage_lag === 0));
         await Promise.all(orgs.map((one) => this.read(one)));
         writeFileSync(this.path('key.txt'), orgs[0].keys.web);
         await this.ctl('audit --group', ' --group');
@@ -177,15 +167,13 @@ export class Tour {
         await gatherMetrics(this.names, 'holdfast-edge', this.ports.edge);
         await this.lead(1); // only a leader has the metrics of its peers
         await gatherMetrics(this.names, 'holdfast-ledger', this.ports.node);
-        if (this.hasWeb) {
-            await commands.admin('service revoke --service two');
-            await commands.request('uuid');
-            await commands.request('nothing');
-            await commands.request('org/list', undefined, { place: ', from another site', headers: { 'sec-fetch-site': 'cross-site' } });
-            await commands.request('session/end', {});
-            await commands.request('whoami', undefined, { place: ', signed out' });
-            await ask(this.names, 'dashboard', `http://127.0.0.1:${this.ports.web}/`);
-        }
+        await commands.admin('service revoke --service two');
+        await commands.request('uuid');
+        await commands.request('nothing');
+        await commands.request('org/list', undefined, { place: ', from another site', headers: { 'sec-fetch-site': 'cross-site' } });
+        await commands.request('session/end', {});
+        await commands.request('whoami', undefined, { place: ', signed out' });
+        await ask(this.names, 'dashboard', `http://127.0.0.1:${this.ports.web}/`);
     }
 
     /** The edge with the courier has ended, so the item stays. */
