@@ -7,7 +7,7 @@ import { Cluster } from '../../e2e/lib/cluster.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
 import { nodesAgree } from '../../e2e/lib/tenant.mjs';
 import { cpuSeconds, memory, OTHERS_MAX, quiet, watch } from './machine.mjs';
-import { installed, RELEASES, VERSIONS } from './peers.mjs';
+import { installed, OLD, OLD_NAME } from './peers.mjs';
 import { withStalls } from './stalls.mjs';
 
 export const NO_PROVIDER = 'http://127.0.0.1:9/v1'; // nothing is forwarded
@@ -31,9 +31,9 @@ export const THREADS = [['holdfast-ledger', 'of it: loop'], ['log', 'log'], ['ch
 
 export const NODES = [1, 2, 3];
 
-/** The releases that are compared, as {id, name, bin}: this one, and the earlier ones that were chosen as peers. */
+/** The releases that are compared, as {id, name, bin}: this one, and the last one if it was chosen as a peer. */
 export const releases = (ctx) => [{ id: HOLDFAST, name: 'Holdfast' },
-    ...RELEASES.filter((id) => ctx.peers.includes(id)).map((id) => ({ id, name: `Holdfast ${VERSIONS[id]}`, bin: installed(id, 'bin') }))];
+    ...ctx.peers.includes(OLD) ? [{ id: OLD, name: `Holdfast ${OLD_NAME}`, bin: installed(OLD, 'bin') }] : []];
 
 export class Ledger {
     #cpuAtEnd = null; // of the last run

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The command line of tests/bench/run.
 import { parseArgs } from 'node:util';
-import { GATEWAYS, isInstalled, OLD, PEERS, RELEASES } from './peers.mjs';
+import { GATEWAYS, isInstalled, OLD, PEERS } from './peers.mjs';
 
 export const RUNS = 10;
 const OWN_OPTIONS = { soak: 'soak', keys: 'keys', memory: 'old' }; // options that only one scenario reads
@@ -20,7 +20,7 @@ options:
                      runs in a network namespace that has only loopback. The
                      earlier release runs only where a target needs it
   --with NAME[,...]  the same, with only these peers, in each scenario that
-                     suits them. Each release from 0.8.0 on is a peer, too
+                     suits them
   --runs N           measured runs of each row; the tables show the median, and
                      the lowest and highest run (default: ${RUNS}, or fewer).
                      Some rows that nothing is compared with have at most 3
@@ -99,7 +99,7 @@ export function options(scenarios) {
     if (unknown !== undefined) {
         usageError(`unknown scenario: ${unknown}`);
     }
-    const peers = values.with?.split(',') ?? (values.peers ? [RELEASES.find(isInstalled) ?? OLD, ...GATEWAYS] : []);
+    const peers = values.with?.split(',') ?? (values.peers ? [OLD, ...GATEWAYS] : []);
     for (const peer of values.report ? [] : peers) {
         if (!PEERS.includes(peer)) {
             usageError(`unknown peer: ${peer}`);

@@ -6,7 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { chart } from './chart.mjs';
 import { buyersFigures } from './figures.mjs';
-import { VERSIONS } from './peers.mjs';
+import { OLD_NAME } from './peers.mjs';
 import { heading, markdown } from './table.mjs';
 
 const CHART = "![Work for each second of the gateway's CPU](performance.svg)";
@@ -20,12 +20,12 @@ function ofOneBuild(results) {
 }
 
 /**
- * The table of a result, without the verdicts and earlier releases that only the terminal shows.
+ * The table of a result, without the verdicts and the last release, which only the terminal shows.
  * @param {{rows: {name: string}[], notes: string[]}} result
  * @returns {string}
  */
 function published(result) {
-    const isCurrent = (text) => !Object.values(VERSIONS).some((version) => text.includes(` ${version}`));
+    const isCurrent = (text) => !text.includes(` ${OLD_NAME}`);
     return markdown({ ...result, rows: result.rows.filter(({ name }) => isCurrent(name)), notes: result.notes.filter(isCurrent), verdicts: [] });
 }
 

@@ -6,16 +6,12 @@ import { join } from 'node:path';
 import { nginxCommand } from '../../e2e/lib/nginx.mjs';
 import { freePorts, program, root, temporary } from '../../e2e/lib/place.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
-import { releasesWithLevel } from '../../released/releases.mjs';
+import { LAST_RELEASE } from '../../released/releases.mjs';
 
-/** Holdfast's releases from 0.8.0 on, the last one first. The targets compare with that one, OLD. */
-const COMPARED = releasesWithLevel(7).reverse();
-export const VERSIONS = Object.fromEntries(COMPARED.map(({ commit, version }) => [commit, version]));
-export const RELEASES = COMPARED.map(({ commit }) => commit);
-export const [OLD] = RELEASES;
-export const OLD_NAME = VERSIONS[OLD];
+/** The targets compare with Holdfast's last release. */
+export const { commit: OLD, version: OLD_NAME } = LAST_RELEASE;
 export const GATEWAYS = ['nginx', 'portkey', 'litellm'];
-export const PEERS = [...RELEASES, ...GATEWAYS];
+export const PEERS = [OLD, ...GATEWAYS];
 export const RELAY = 'relay';
 const START_MS = 180_000;
 

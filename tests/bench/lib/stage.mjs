@@ -9,7 +9,7 @@ import { freePorts, program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
 import { HOLDFAST, NO_PROVIDER, NODES, releases } from './ledger.mjs';
 import { FEW_RUNS } from './pairs.mjs';
-import { GATEWAYS, OLD, PEERS, RELAY, startPeer } from './peers.mjs';
+import { GATEWAYS, PEERS, RELAY, startPeer } from './peers.mjs';
 import { MODEL, Web } from './web.mjs';
 
 export const DIRECT = 'direct';
@@ -74,10 +74,8 @@ export async function setStage(ctx, { asIf, peers = PEERS, providers: count = 1,
     await web.start(providers);
     const startRelease = async ({ id, name, bin }) => {
         const old = await Web.make(ctx, { providerUrl: NO_PROVIDER, bin });
-        if (id === OLD) {
-            old.shareTurns();
-            configure(old);
-        }
+        old.shareTurns();
+        configure(old);
         return holdfastTarget(id, name, await old.start(providers), provider);
     };
     const start = (id) => startPeer(ctx, id, { provider, tls: web.tls, model: MODEL });

@@ -7,7 +7,7 @@ import { largeChat, smallChat } from '../lib/bodies.mjs';
 import { reconfigure } from '../lib/calls.mjs';
 import { peak } from '../lib/machine.mjs';
 import { alternating, noteRuns } from '../lib/pairs.mjs';
-import { OLD, RELEASES } from '../lib/peers.mjs';
+import { OLD } from '../lib/peers.mjs';
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { figure } from '../lib/table.mjs';
 
@@ -53,7 +53,7 @@ export default {
     async run(ctx) {
         const { result, quick } = ctx;
         const [count, mib, choices, words] = quick ? [2, 2, 1, 500_000] : [40, 7.5, 14, 940_000];
-        const stage = await setStage(ctx, { peers: RELEASES });
+        const stage = await setStage(ctx, { peers: [OLD] });
         for (const target of stage.targets.filter(({ id }) => [HOLDFAST, OLD].includes(id))) {
             await reconfigure(target, 'workers = 1', `workers = 1\nmemory = ${BUDGET}`);
         }

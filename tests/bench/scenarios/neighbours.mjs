@@ -9,7 +9,7 @@ import { largeChat } from '../lib/bodies.mjs';
 import { calls, endOf, startLoad, warmUp, WHOLE } from '../lib/calls.mjs';
 import { quiet } from '../lib/machine.mjs';
 import { alternating, judgeTail, noteRuns, REACHED, series } from '../lib/pairs.mjs';
-import { OLD, OLD_NAME, RELEASES } from '../lib/peers.mjs';
+import { OLD, OLD_NAME } from '../lib/peers.mjs';
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { stallsOf } from '../lib/stalls.mjs';
 import { OTHER_MODEL } from '../lib/web.mjs';
@@ -63,7 +63,7 @@ export default {
         const { result, quick } = ctx;
         const [rate, mb] = quick ? [50, 1] : [1000, 10];
         const inMemory = hasMemory();
-        const stage = await setStageIn(inMemory ? MEMORY : tmpdir(), ctx, { asIf: {}, peers: RELEASES, providers: 2, nodeConf: NO_GATHERING });
+        const stage = await setStageIn(inMemory ? MEMORY : tmpdir(), ctx, { asIf: {}, peers: [OLD], providers: 2, nodeConf: NO_GATHERING });
         const { targets } = stage;
         const loads = {
             rate,

@@ -2,7 +2,7 @@
 // Whether a second worker of an edge costs CPU time for each call. The two edges have a ledger each.
 import { calls, reconfigure, warmUp, WHOLE } from '../lib/calls.mjs';
 import { alternating, noteRuns } from '../lib/pairs.mjs';
-import { RELEASES } from '../lib/peers.mjs';
+import { OLD } from '../lib/peers.mjs';
 import { setStage } from '../lib/stage.mjs';
 
 const CONNECTIONS = 64; // for each worker
@@ -10,7 +10,7 @@ const CONNECTIONS = 64; // for each worker
 const idOf = (id, workers) => `${id}, ${workers}`;
 
 async function withWorkers(ctx, workers) {
-    const holdfasts = (await setStage(ctx, { peers: RELEASES })).targets.filter((target) => target.web);
+    const holdfasts = (await setStage(ctx, { peers: [OLD] })).targets.filter((target) => target.web);
     const args = ['--clients', workers * (ctx.quick ? 4 : CONNECTIONS), ...WHOLE];
     for (const target of holdfasts) {
         await reconfigure(target, 'workers = 1', `workers = ${workers}`);
