@@ -161,6 +161,20 @@ test('a copy into the cache that breaks off spoils no earlier release', async (t
     }
 });
 
+test('the runner builds only the last release and the first state machine, and the cache keeps both', async (t) => {
+    const dir = temporary(t), env = { XDG_CACHE_HOME: join(dir, 'cache') };
+    ['tests/released', 'tools'].forEach((folder) => mkdirSync(join(dir, folder), { recursive: true }));
+    writeFileSync(join(dir, 'tests/released/releases.txt'), 'first\nmiddle\nlast\n');
+    writeFileSync(join(dir, 'tools/old-programs'), '#!/bin/sh\necho "$*"\n', { mode: 0o755 });
+    const files = ['first/bin/holdfast-machine', 'first/machine.sum', 'last/bin/holdfastctl'].map((name) => `build/old/${name}`);
+    const build = 'has_history() { true; }; build_releases e2e';
+    await withBuilds(dir, `mkdir -p build/old/{first,last}/bin; touch ${files.join(' ')}; ${build}`, env);
+    assert.equal(readFileSync(join(dir, 'e2e.log'), 'utf8'), 'last\n--machine-only first\n');
+
+    const { stdout } = await withBuilds(dir, `rm -r build; ${build}; find build -type f | sort`, env);
+    assert.deepEqual(stdout.trim().split('\n'), files);
+});
+
 test('the builds need no $HOME', async () => {
     const { stdout } = await withBuilds(root, 'unset HOME XDG_CACHE_HOME; . "$0"; echo "$cache"');
     assert.match(stdout, /\.cache\/holdfast\n$/);

@@ -47,12 +47,12 @@ mapfile -t releases < <(awk '/^[^#]/ { print $1 }' tests/released/releases.txt)
 
 has_history() { [ -e .git ] && git cat-file -e "${releases[0]}^{commit}" 2>/dev/null; }
 
-# copy_release FROM TO: copies the newer programs of a complete release. Each file arrives whole or not
-# at all. holdfastctl comes last, because it marks the folder as complete.
+# copy_release FROM TO MARK: copies the newer programs of a complete build. Each file arrives whole or
+# not at all. The file MARK comes last, because it marks the folder as complete.
 copy_release() {
     local file part=$2/part.$$
-    [ -e "$1/bin/holdfastctl" ] && mkdir -p "$2/bin" 2>/dev/null || return 0
-    for file in $(cd "$1" && find bin -type f ! -name holdfastctl) machine.sum bin/holdfastctl; do
+    [ -e "$1/$3" ] && mkdir -p "$2/bin" 2>/dev/null || return 0
+    for file in $(cd "$1" && find bin -type f ! -path "$3") "$3"; do
         [ "$1/$file" -nt "$2/$file" ] || continue
         if ! { cp -p "$1/$file" "$part" && mv "$part" "$2/$file"; } 2>/dev/null; then
             rm -f "$part"
@@ -61,19 +61,23 @@ copy_release() {
     done
 }
 
-# build_releases STAGE: builds the programs of earlier releases into build/old. They never change, so
-# the cache keeps them for other work trees.
+# build_release STAGE RELEASE MARK [OPTION]: builds programs of a release into build/old. The cache keeps
+# them for other work trees. MARK is the file that tools/old-programs writes last with this OPTION.
+build_release() {
+    local stage=$1 release=$2 mark=$3 kept
+    kept=$cache/old-gcc$(cc -dumpversion)/$release
+    copy_release "$kept" "build/old/$release" "$mark"
+    [ -e "build/old/$release/$mark" ] || say "$stage: building the release $release"
+    if ! tools/old-programs "${@:4}" "$release" >>"$logs/$stage.log" 2>&1; then
+        stage_broke "$stage" "the build of the release $release"
+        return 1
+    fi
+    copy_release "build/old/$release" "$kept" "$mark"
+}
+
+# build_releases STAGE: builds the last release, and the state machine of the first one.
 build_releases() {
-    local release kept
     has_history || return 0
-    kept=$cache/old-gcc$(cc -dumpversion)
-    for release in "${releases[@]}"; do
-        copy_release "$kept/$release" "build/old/$release"
-        [ -e "build/old/$release/bin/holdfastctl" ] || say "$1: building the release $release"
-        if ! tools/old-programs "$release" >>"$logs/$1.log" 2>&1; then
-            stage_broke "$1" "the build of the release $release"
-            return 1
-        fi
-        copy_release "build/old/$release" "$kept/$release"
-    done
+    build_release "$1" "${releases[-1]}" bin/holdfastctl &&
+        build_release "$1" "${releases[0]}" machine.sum --machine-only
 }
