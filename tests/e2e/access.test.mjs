@@ -11,9 +11,7 @@ import { WITH_DASHBOARD } from './lib/dashboard.mjs';
 import { join } from './lib/people.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { Tenant, chat, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
-import { until } from './lib/wait.mjs';
 
 const cluster = await Cluster.start({ after }, WITH_DASHBOARD);
 const price = priced({ input_cost_per_token: '1e-6', output_cost_per_token: '1e-6' });
@@ -208,32 +206,6 @@ test('an imported team\'s list and block bind keys that are made later', async (
     assert.match(await call(key, 'large'), /^model_not_allowed/);
     assert.equal((await org.ctl('team', 'list')).teams[0].blocked, true);
     assert.deepEqual([last.status, /200 models do not fit a team's list/.test(last.stdout)], [1, true]);
-});
-
-test('below level 8 these rules are refused, and then an edge of dafd1f6 is no way around them', async (t) => {
-    const old = await Cluster.start(t, { nodes: 1, edges: 1, bin: oldPrograms('dafd1f6') });
-    await importPrices(old, { small: price, large: price });
-    const org = await Tenant.create(old, 'acme', { deposit: '100' });
-    await org.ctl('team', 'create', '--name', 'research');
-    const { api_key: key } = await org.key('k', '--team', 'research');
-    await old.endNode(1);
-    old.bin = undefined;
-    await old.startNode(1);
-    await old.leader();
-    for (const args of [['team', 'set', '--team', 'research', '--blocked', 'yes'], ['org', 'set', '--models', 'small'],
-        ['limit', 'put', '--scope', 'member', '--subject', '*', '--rpm', '1']]) {
-        await assert.rejects(org.ctl(...args), /this needs feature level 8/);
-    }
-    await old.ctl('cluster', 'upgrade');
-    const ask = async (/** @type {object} */ body) =>
-        JSON.parse((await post(old.edgeUrl(1), key, body)).body.toString()).error?.code ?? 'ok';
-    await until('the old edge serves', async () => await ask(chat('large')) === 'ok');
-    await org.ctl('team', 'set', '--team', 'research', '--models', 'small');
-    assert.deepEqual([await ask(chat('small')), await ask(chat('large'))], ['ok', 'model_not_allowed']);
-    const listed = await (await fetch(`${old.edgeUrl(1)}/v1/models`, { headers: { authorization: `Bearer ${key}` } })).json();
-    assert.deepEqual(listed.data.map((/** @type {{ id: string }} */ { id }) => id), ['small']);
-    await org.ctl('team', 'set', '--team', 'research', '--blocked', 'yes');
-    assert.equal(await ask(chat('small')), 'key_blocked');
 });
 
 test('holdfast-replay counts the calls of members again', async () => {

@@ -3,14 +3,13 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import test from 'node:test';
 import { RESTART, callAt, cutPower, grow } from './lib/grown.mjs';
 import { linesUnder } from './lib/manual.mjs';
 import { assertShows, follow, type } from './lib/pages.mjs';
 import { freePorts, preloading, program, trust } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, childrenOf, startMock } from './lib/set-up.mjs';
 import { chat, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
@@ -159,24 +158,18 @@ test('F107 add-edge and certs revoke know the edges of the whole cluster', async
     const revokedKeys = async (machine, ...args) => (await revoke(machine, ...args, '--json')).json.revoked_keys;
     const joinWith = (machine, maker, folder) => machine.start('setup', '--run', '--join', join(maker.home, folder)).waitLine(/runs until/);
 
-    // Release 0.22.0 creates the cluster, and two edges named edge-10. Only the nodes are upgraded.
-    await Promise.all(machines.map((machine) => machine.install(oldPrograms('38e9f2d8'))));
     await first.setup(...FREE_PORTS);
     await first.shell('holdfastctl expose --dir holdfast --host llm.example.test --listen 127.0.0.1');
     await grow(first, '--hosts 127.0.0.1,127.0.0.2,127.0.0.3 --share-ca --open-edge --web-hosts balancer.example.test');
+    // The ledger does not run yet, and so never records the first edge. A second one gets the same name.
+    const twins = [(await add(first, 4, '--timeout', '1')).json.key_id];
     await first.start('run').waitLine(/prices_loaded/);
     await joinWith(second, first, 'machine-2');
     await joinWith(third, first, 'machine-3');
-    const twins = [];
-    for (const [machine, maker, n] of [[left, first, 4], [right, third, 5]]) {
-        twins.push((await maker.ctl('add-edge', '--host', `127.0.0.${n}`, '--out', maker.home)).key_id);
-        await joinWith(machine, maker, 'edge-10');
-    }
-    for (const machine of nodes) {
-        await machine.install(dirname(program('holdfastctl')));
-        machine.start('run');
-        await machine.ctl('status', '--strict', '--wait', '60');
-    }
+    await third.ctl('status', '--strict', '--wait', '60');
+    twins.push((await add(third, 5)).json.key_id);
+    await joinWith(left, first, 'edge-10');
+    await joinWith(right, third, 'edge-10');
     trust(first.file('certs/web-ca.crt'));
 
     async function assertAmbiguous(machine) {
@@ -195,11 +188,10 @@ test('F107 add-edge and certs revoke know the edges of the whole cluster', async
     });
 
     let early;
-    await t.test('both commands see the running edges before the level is raised', async () => {
+    await t.test('both commands see the running edges', async () => {
         await assertAmbiguous(third);
         early = await add(second, 6);
-        assert.equal(early.json.edge, 'edge-11');
-        assert.match(early.stderr, /warning: .*cluster upgrade/);
+        assert.deepEqual([early.json.edge, early.stderr], ['edge-11', '']);
     });
 
     await t.test('add-edge includes the exposed name and those given to grow', () => {
@@ -208,7 +200,6 @@ test('F107 add-edge and certs revoke know the edges of the whole cluster', async
     });
 
     await t.test('the leader records running edges, so a stopped one is still known', async () => {
-        await first.ctl('cluster', 'upgrade');
         await until('the log to list both edges', async () => {
             const { stdout } = await run(program('holdfast-replay'), ['--data', third.file('data/node'), '--log']);
             return twins.every((key) => stdout.includes(key));

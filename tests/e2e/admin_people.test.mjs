@@ -5,12 +5,10 @@ import { closeSync, existsSync, openSync, readFileSync, rmSync, statSync, writeF
 import { join as path } from 'node:path';
 import test, { after } from 'node:test';
 import { Admin } from './lib/admin.mjs';
-import { Cluster } from './lib/cluster.mjs';
 import { join, startWithPeople } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { files } from './lib/programs.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -249,18 +247,6 @@ test('F40_a_member_leaves_room_for_other_members_and_the_kill_switch', async (t)
     }
     await owner.ok('org/pause', {});
     assert.deepEqual(refused, [...Array(4).fill([ann.email, 429]), ...Array(4).fill([bob.email, 429])]);
-});
-
-test('F43_a_node_of_the_last_release_gets_no_question_about_people', async (t) => {
-    const old = await Cluster.start(t, { nodes: 1, edges: 0, bin: oldPrograms('de8a761') });
-    await old.ctl('org', 'create', '--name', 'acme');
-    const out = path(old.dir, 'new');
-    for (const line of ['member list --org acme', 'key list --member 1 --org acme', 'settings show --org acme',
-        `service make --name x --rights people --out ${out}`, `vault replace --reason x --out ${out}`]) {
-        assert.match((await typed([...line.split(' '), '--config', old.dir])).stderr, /needs? feature level 5: run 'holdfastctl cluster upgrade'/, line);
-    }
-    assert.equal(existsSync(out), false);
-    assert.equal((await typed(['service', 'make', '--name', 'x', '--out', out, '--config', old.dir])).status, 0);
 });
 
 // It is the last test: the edge keeps the old vault.

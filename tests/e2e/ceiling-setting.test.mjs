@@ -7,14 +7,10 @@ import { after, before, test } from 'node:test';
 import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { FastClock } from './lib/fast-clock.mjs';
-import { run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { reload } from './lib/reload.mjs';
 import { Tenant, chat, importPrices, post, priced, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const LAST_WITHOUT_CEILING = 'db718756';
-const WITHOUT_REPORTS = 'de8a761';
 const NEEDS_ATTENTION = 4; // the exit status of `status --check`
 const PRICES = { flat: priced({ input_cost_per_request: '1', input_cost_per_token: '0', output_cost_per_token: '1e-5', max_output_tokens: 100000 }) };
 const STRICT = ['org', 'set', '--ceiling', 'strict'];
@@ -24,8 +20,7 @@ const cleanups = [];
 const file = { after: (cleanup) => cleanups.push(cleanup) };
 let clock, cluster, acme, key;
 
-const call = (edge, body = chat('flat'), options) => post(cluster.edgeUrl(edge), key, body, { agent: false, ...options });
-const confOf = (edge) => join(cluster.dir, `edge-${edge}.conf`);
+const call = (body = chat('flat'), options) => post(cluster.edgeUrl(1), key, body, { agent: false, ...options });
 
 async function refusalOf(tried) {
     const { status, json } = await tried;
@@ -44,7 +39,7 @@ const check = async () => (await cluster.tryCtl('status', '--check')).status;
 before(async () => {
     file.after(() => cluster.stop());
     clock = new FastClock(file);
-    cluster = Cluster.make(file, { nodes: 1, edges: 2, initArgs: ['--web-port', '0'], env: clock.env });
+    cluster = Cluster.make(file, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'], env: clock.env });
     await cluster.init();
     writeFileSync(join(cluster.dir, 'node-1.conf'), '[limits]\ndisk_free_percent = 0\ndisk_free_mb = 1\n', { flag: 'a' });
     await cluster.startNode(1);
@@ -76,16 +71,12 @@ test('org set refuses the strict ceiling beside settings that contradict it, and
     assert.match((await acme.ctl('audit', '--latest')).audit[0].after, / ceiling=strict$/);
 });
 
-test('org set refuses a contradicting setting of a strict organisation, also from an older holdfastctl', async () => {
+test('org set refuses a contradicting setting of a strict organisation', async () => {
     for (const option of ['--allow-unpriced', '--provisional-prices', '--allow-unbounded', '--waive-unconfirmed']) {
         assert.equal(await refusalOf(acme.tryCtl('org', 'set', option, 'yes')), `the organisation has the strict ceiling, which excludes ${option} yes. `
             + 'To give up that ceiling, add --ceiling standard (CEILING_CONFLICT)');
     }
-    const oldCtl = (...args) => run(join(oldPrograms(LAST_WITHOUT_CEILING), 'holdfastctl'),
-        [...args, '--org', 'acme', '--json', '--config', cluster.dir], { env: cluster.env, check: false });
-    assert.match(await refusalOf(oldCtl('org', 'set', '--allow-unpriced', 'yes')), /has the strict ceiling, which excludes this setting/);
-    assert.equal((await oldCtl('org', 'set', '--overrun-limit', '0', '--unconfirmed-hours', '1')).status, 0);
-    assert.equal((await oldCtl('org', 'show')).json.name, 'acme');
+    await acme.ctl('org', 'set', '--overrun-limit', '0', '--unconfirmed-hours', '1');
     assert.equal((await acme.show()).ceiling, 'strict');
 });
 
@@ -116,20 +107,20 @@ test('the admin API lets only the operator change the ceiling, and names the fie
 });
 
 test('the edge holds again under the new rules after a change of the ceiling', async () => {
-    assert.equal((await call(1)).status, 200);
+    assert.equal((await call()).status, 200);
     const { rules_version: before } = await acme.show();
     await acme.ctl(...STRICT);
     await acme.ctl(...STRICT);
-    assert.equal((await call(1)).status, 200);
+    assert.equal((await call()).status, 200);
     const reserves = (await readLog(cluster, 1)).commands.filter(({ command }) => command.command === 'reserve').slice(-2);
     assert.deepEqual(reserves.map(({ command, result }) => [command.body.rules_version, result.code]), [[before, 'STALE_CONFIG'], [before + 1, 'OK']]);
 });
 
 test('status lists the settings of providers that contradict the strict ceiling, only while an organisation has it', async () => {
-    const conf = readFileSync(confOf(1), 'utf8');
+    const path = join(cluster.dir, 'edge-1.conf'), conf = readFileSync(path, 'utf8');
     const [, provider] = /^\[provider (\S+)\]$/m.exec(conf);
     const configure = (keys, routes) => {
-        writeFileSync(confOf(1), conf.replace(/^\[provider .*\n/m, `$&${keys}`) + routes);
+        writeFileSync(path, conf.replace(/^\[provider .*\n/m, `$&${keys}`) + routes);
         return reload(cluster.edges.get(1));
     };
     const route = (model, factor) => `[route ${model}]\nprovider = ${provider}\nprice_factor = ${factor}\n`;
@@ -148,27 +139,6 @@ test('status lists the settings of providers that contradict the strict ceiling,
     assert.equal(await check(), 0);
 });
 
-for (const [release, text] of [[LAST_WITHOUT_CEILING, /^The edge \S+ runs version 0\.21\.0\. /], [WITHOUT_REPORTS, /^An edge at 127\.0\.0\.1 runs a version before 0\.14\.0\. /]]) {
-    test(`an edge of ${release} serves a strict organisation, needs attention, and keeps others from becoming strict`, async () => {
-        await cluster.startEdge(2, { instead: join(oldPrograms(release), 'holdfast-edge') });
-        const [line] = await linesOf('old_edge', 1);
-        assert.match(line.text, text);
-        assert.equal(await check(), NEEDS_ATTENTION);
-        assert.equal((await call(2)).status, 200);
-        await acme.ctl(...STRICT); // It changes nothing.
-
-        await acme.ctl(...STANDARD);
-        await linesOf('old_edge', 0);
-        for (const tried of [acme.tryCtl(...STRICT), cluster.tryCtl('org', 'create', '--name', 'late', '--ceiling', 'strict')]) {
-            assert.equal(await refusalOf(tried), 'the cluster cannot do that now: the strict ceiling needs edges of version 0.22.0 or later, '
-                + `so first upgrade or stop ${line.subject} (CLUSTER_NOT_READY)`);
-        }
-        await cluster.endEdge(2);
-        await clock.pass(10_000, { stepMs: 2000 });
-        await acme.ctl(...STRICT);
-    });
-}
-
 test('a new leader accepts the strict ceiling at once, as a script needs after setup', async () => {
     await acme.ctl(...STANDARD);
     await cluster.endNode(1);
@@ -185,30 +155,14 @@ test('a 402 names the room that is kept for a running stream, and so does the li
     t.after(() => leave.abort());
     const stream = chat('flat', { stream: true, max_tokens: 100000, metadata: { mock_interval_ms: '1000', mock_tokens: '100' } });
     const first = await new Promise((resolve, reject) => {
-        call(1, stream, { signal: leave.signal, onData: resolve }).catch(reject);
+        call(stream, { signal: leave.signal, onData: resolve }).catch(reject);
     });
     assert.match(String(first), /^data: /);
-    const { status, body } = await call(1);
+    const { status, body } = await call();
     const { message, held_nanos: held, left_nanos: left, needed_nanos: needed } = JSON.parse(body).error;
     assert.ok(status === 402 && needed < left, message);
     const [, kept] = /Running calls hold \S+, and another \$(\S+) is kept free for them; try again shortly\.$/.exec(message) ?? [];
     assert.ok(Math.abs(kept * 1e9 - held / 2) <= 1e7, message);
     const refused = await until('the refusal', async () => (await acme.ctl('calls')).calls.find(({ reason }) => reason === 'budget_in_flight'));
     assert.match(refused.why, /Half of what running streams held was also kept free/);
-});
-
-test('org set names cluster upgrade below level 18', async (t) => {
-    const old = await Cluster.start(t, { nodes: 1, edges: 1, bin: oldPrograms(LAST_WITHOUT_CEILING) });
-    old.bin = undefined;
-    const org = await Tenant.create(old, 'acme', { args: ['--ceiling', 'standard'] });
-    assert.equal((await org.show()).ceiling, 'standard');
-    assert.match((await org.tryCtl('org', 'set', '--refusal-mail', 'yes')).json.error.message, /level 18/);
-    assert.match((await org.tryCtl(...STRICT)).json.error.message, /this needs feature level 18: run 'holdfastctl cluster upgrade'/);
-
-    await old.killNode(1);
-    await old.startNode(1);
-    await until('level 18', async () => (await old.tryCtl('cluster', 'upgrade')).status === 0);
-    assert.equal((await org.show()).refusal_mail, false, 'an older organisation must ask for these mails');
-    await org.ctl('org', 'set', '--refusal-mail', 'yes');
-    assert.equal((await org.show()).refusal_mail, true);
 });

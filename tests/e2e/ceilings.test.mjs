@@ -136,22 +136,18 @@ test('F90_a_teams_default_replaces_the_orgs_also_for_those_who_join_later', asyn
     await assert.rejects(org.budget('org', null, '9', '--team', 'lab'), /only for the scope member/);
 });
 
-// levels.test.mjs has a real old holdfastctl.
-test('F90_an_old_program_changes_no_teams_default_and_a_stranger_learns_of_none', async (t) => {
-    const old = Object.assign(await Port.open(t, cluster), { level: 14 });
-    const org = await makeOrg('old-sender'), other = await makeOrg('stranger');
+test('F90_only_an_admin_of_the_org_changes_a_teams_default', async () => {
+    const org = await makeOrg('sender'), other = await makeOrg('stranger');
     const tokenOf = async (tenant, role) => (await tenant.ctl('token', 'create', '--label', role, '--role', role)).admin_token;
     await org.ctl('team', 'create', '--name', 'lab');
-    const ofOrg = await org.budget('member', '*', '2'), ofLab = await org.budget('member', '*', '5', '--team', 'lab');
-    const codes = async (head, budget) => (await old.batch([['budget_put', head, { budget, limit: DOLLAR }], ['budget_delete', head, { budget }]]))
+    const budget = await org.budget('member', '*', '5', '--team', 'lab');
+    const codes = async (head) => (await port.batch([['budget_put', head, { budget, limit: DOLLAR }], ['budget_delete', head, { budget }]]))
         .map(({ code }) => code);
-    const admin = { cred: await tokenOf(org, 'admin') };
-    assert.deepEqual(await codes(admin, ofLab), ['MALFORMED', 'MALFORMED']);
     for (const cred of [await tokenOf(other, 'admin'), await tokenOf(org, 'viewer')]) {
-        assert.deepEqual(await codes({ cred, org: org.org }, ofLab), ['FORBIDDEN', 'FORBIDDEN']);
+        assert.deepEqual(await codes({ cred, org: org.org }), ['FORBIDDEN', 'FORBIDDEN']);
     }
-    assert.deepEqual(await codes(admin, ofOrg), ['OK', 'OK']);
-    assert.equal((await org.counter(ofLab)).limit, '5.00');
+    assert.equal((await org.counter(budget)).limit, '5.00');
+    assert.deepEqual(await codes({ cred: await tokenOf(org, 'admin') }), ['OK', 'OK']);
 });
 
 test('F90_a_daily_budget_names_the_monthly_default_that_it_lifts', async () => {

@@ -110,9 +110,8 @@ test('F76_the_rules_and_the_end_of_a_member_reach_the_children', async () => {
     assert.equal((await acme.ctl('org', 'show')).set_aside, before);
 });
 
-test('F78_a_budget_of_a_provider_warns_of_older_edges', async () => {
+test('F78_a_budget_of_a_provider_begins_without_spend', async () => {
     const put = await acme.ctl('budget', 'put', '--scope', 'provider', '--subject', 'azure', '--limit', '5', '--count-spent');
-    assert.match(put.notice, /edges older than 0.14.0 pass this budget uncounted/);
     assert.equal(put.spent_before, '0.00');
 });
 

@@ -13,7 +13,6 @@ import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { DESKTOP, WITH_DASHBOARD, launchBrowser, titled, visit } from './lib/dashboard.mjs';
 import { WebReceiver } from './lib/receivers.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { firing, serveMetrics } from './lib/rules.mjs';
 import { Tenant } from './lib/tenant.mjs';
 import { together } from './lib/together.mjs';
@@ -151,8 +150,8 @@ test('F20_everybody_is_told_when_nothing_delivers', async (t) => {
     await cluster.killEdge(2);
     await courierIs('gone');
     await assertTold(/start an edge with a \[courier\]/, 'the courier does not run');
-    await cluster.startEdge(2, { instead: join(oldPrograms('de8a761'), 'holdfast-edge') });
-    await courierIs('ok');
+    await cluster.startEdge(2);
+    await courierIs('no_mail');
     assert.equal((await strict()).status, 0);
 });
 

@@ -6,7 +6,6 @@ import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } f
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { firing, serveMetrics } from './lib/rules.mjs';
 import { Tenant, chat, dollars, edgesReady, importPrices, nodesAgree, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
@@ -118,30 +117,4 @@ test('F43_F51_if_most_nodes_have_gone_back_the_newest_log_leads', async () => {
     }
     await well();
     assert.equal((await acme.show()).usage_nanos, charged);
-});
-
-test('F43_F51_it_comes_back_beside_a_node_of_de8a761', async (t) => {
-    await cluster.stop();
-    const old = join(oldPrograms('de8a761'), 'holdfast-ledger');
-    const upgraded = new Set();
-    const mixed = await Cluster.start(t, { edges: 0, launch: (n) => (upgraded.has(n) ? {} : { instead: old }) });
-    const restart = async (n, meanwhile = () => {}) => {
-        await mixed.endNode(n);
-        meanwhile(mixed.dataDir(n));
-        await mixed.startNode(n);
-        await mixed.ctl('status', '--strict', '--wait', '25');
-    };
-    await mixed.ctl('org', 'create', '--name', 'first');
-    upgraded.add(1).add(2);
-    await restart(1);
-    await restart(2, (dir) => cpSync(dir, copy, { recursive: true }));
-    await mixed.ctl('cluster', 'transfer', '--to', '1');
-    await mixed.ctl('org', 'create', '--name', 'second');
-    await nodesAgree(mixed);
-    await restart(2, (dir) => {
-        rmSync(dir, { recursive: true });
-        renameSync(copy, dir);
-    });
-    await mixed.nodes.get(2).waitLine(/has caught up, and votes again/);
-    await nodesAgree(mixed);
 });

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// F107: `status --check` covers the edge of each machine, from the first step of an upgrade from 0.22.0.
+// F107: `status --check` covers the edge of each machine, from the first step of an upgrade from the last release.
 // lost-machine.test.mjs tests the alert.
 import assert from 'node:assert/strict';
 import { appendFileSync, renameSync } from 'node:fs';
 import test from 'node:test';
+import { LAST_RELEASE } from '../released/releases.mjs';
 import { TYPO, assertEdgesAreMissing, stopEdges } from './lib/life/faults.mjs';
 import { Life } from './lib/life/life.mjs';
 import { grow } from './lib/life/members.mjs';
@@ -12,6 +13,7 @@ import { oldPrograms } from './lib/released.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { until } from './lib/wait.mjs';
 
+const OLD = LAST_RELEASE.version;
 const check = (machine) => machine.ctl('status', '--check', '--wait', '60');
 const linesOf = ({ attention }, kind) => attention.filter((line) => line.kind === kind);
 
@@ -22,7 +24,7 @@ async function upgrade(machine) {
 
 test('F107_status_check_fails_while_a_machine_is_missing_its_edge', async (t) => {
     const life = new Life();
-    await life.begin(t, 1, oldPrograms('38e9f2d8'));
+    await life.begin(t, 1, oldPrograms(LAST_RELEASE.commit));
     await life.allWell();
     await grow(life);
     const [first, second, third] = life.machines;
@@ -37,16 +39,16 @@ test('F107_status_check_fails_while_a_machine_is_missing_its_edge', async (t) =>
         first.restartEdgeWith(sound);
         const [versions] = linesOf(await check(first), 'mixed_versions');
         life.books.enter(await first.callWith(life.key));
-        assert.match(versions.text, /node 2 runs 0\.22\.0, node 3 runs 0\.22\.0\.$/);
+        assert.match(versions.text, new RegExp(`node 2 runs ${OLD}, node 3 runs ${OLD}\\.$`));
     });
 
     await t.test('older edges are listed, and fail no command', async () => {
         await until('all edges to report to the new leader', async () => (await first.ctl('status')).edges.length === 3);
         const { changed, older_edges: older } = await first.ctl('cluster', 'upgrade');
-        assert.deepEqual([changed, older.map(({ build }) => build)], [false, ['0.22.0', '0.22.0']]);
-        assert.match(await first.shell('holdfastctl cluster upgrade --config holdfast 2>&1 >/dev/null'), /^edge \S+ still runs 0\.22\.0/m);
+        assert.deepEqual([changed, older.map(({ build }) => build)], [false, [OLD, OLD]]);
+        assert.match(await first.shell('holdfastctl cluster upgrade --config holdfast 2>&1 >/dev/null'), new RegExp(`^edge \\S+ still runs ${OLD}`, 'm'));
         await first.ctl('cluster', 'transfer', '--to', '1');
-        await until('the notice about edges', async () => linesOf(await check(first), 'mixed_versions').some(({ subject }) => subject === '0.22.0'));
+        await until('the notice about edges', async () => linesOf(await check(first), 'mixed_versions').some(({ subject }) => subject === OLD));
     });
 
     await t.test('after all machines restart, unless the node should run no edge', async () => {

@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rate limits for models and providers in a cluster that is upgraded from 0.21.0, and in the organisation's file.
+// Rate limits for models and providers in a cluster, and in the organisation's file.
 // tests/cases/model-limits.case has the single calls.
 import assert from 'node:assert/strict';
 import { appendFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { program } from './lib/place.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { Tenant, chat, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const [OLD_EDGE, NEW_EDGE] = [1, 2];
-const cluster = await Cluster.start({ after }, { nodes: 1, edges: 2, bin: oldPrograms('db718756'), initArgs: ['--web-port', '0'] });
+const [PLAIN_EDGE, EDGE_WITH_SPARE] = [1, 2];
+const cluster = await Cluster.start({ after }, { nodes: 1, edges: 2 });
 await importPrices(cluster, { big: priced({ input_cost_per_request: '0.01' }) });
-cluster.bin = dirname(program('holdfastctl'));
 const acme = await Tenant.create(cluster, 'acme', { deposit: '10' });
 const key = (await acme.key('ci')).api_key;
 const ctl = (/** @type {string} */ line) => acme.ctl(...line.split(' '));
@@ -28,38 +24,20 @@ function fileWith(limits) {
     return path;
 }
 
-test('F23_limit_put_names_the_level_that_models_and_providers_need', async () => {
-    for (const words of ['put --scope org --models big --rpm 1', 'put --scope provider --subject mock --rpm 1', 'delete --scope org --models big']) {
-        assert.match((await acme.tryCtl('limit', ...words.split(' '))).stderr, /this needs feature level 18/, words);
-    }
-    await ctl('limit put --scope org --models * --rpm 50');
-    await ctl(`apply ${fileWith([{ scope: 'org', rpm: 60 }])}`);
-});
-
-test('F23_an_old_edge_obeys_a_providers_limit_and_a_new_edge_fails_over', async () => {
-    await cluster.endNode(1);
-    await cluster.startNode(1);
-    await cluster.leader();
-    await cluster.ctl('cluster', 'upgrade');
-    await cluster.endEdge(NEW_EDGE);
-    appendFileSync(join(cluster.dir, `edge-${NEW_EDGE}.conf`), `[provider spare]\nbase_url = ${cluster.providerUrl}\n[target * spare]\npriority = 2\n`);
-    await cluster.startEdge(NEW_EDGE);
+test('F23_all_edges_share_a_providers_limit_and_fail_over_if_they_can', async () => {
+    await cluster.endEdge(EDGE_WITH_SPARE);
+    appendFileSync(join(cluster.dir, `edge-${EDGE_WITH_SPARE}.conf`), `[provider spare]\nbase_url = ${cluster.providerUrl}\n[target * spare]\npriority = 2\n`);
+    await cluster.startEdge(EDGE_WITH_SPARE);
     await edgesReady(cluster);
     await ctl('limit put --scope provider --subject * --rpm 1');
     await ctl('limit put --scope org --models big --rpm 9');
 
-    assert.equal((await call(OLD_EDGE)).status, 200);
-    assert.match((await call(OLD_EDGE)).body.toString(), /Provider 'mock' is limited to 1 call/);
-    assert.equal((await call(NEW_EDGE)).status, 200);
-    assert.match((await call(NEW_EDGE)).body.toString(), /Provider '(mock|spare)' is limited to 1 call/);
+    assert.equal((await call(PLAIN_EDGE)).status, 200);
+    assert.match((await call(PLAIN_EDGE)).body.toString(), /Provider 'mock' is limited to 1 call/);
+    assert.equal((await call(EDGE_WITH_SPARE)).status, 200);
+    assert.match((await call(EDGE_WITH_SPARE)).body.toString(), /Provider '(mock|spare)' is limited to 1 call/);
     await until('reports to count each refused call once', async () => (await ctl('usage --by model')).usage[0]?.refused === 2);
     assert.equal((await ctl('limit list')).limits.at(-1).calls, 2);
-});
-
-test('F23_an_old_client_lists_only_the_limits_that_it_can_name', async () => {
-    const api = new Admin(cluster.made.web).bearer((await ctl('token create --label old --role admin')).admin_token);
-    const { limits } = await api.ok('limit/list');
-    assert.deepEqual([limits.length, limits[0].rpm], [1, 60]);
 });
 
 test('F23_limit_put_warns_only_of_a_model_that_the_limit_cannot_count', async () => {

@@ -135,11 +135,5 @@ test('F41_without_stripe_and_plans_the_page_has_nothing_of_them', async (t) => {
     await openBilling((await org.ctl('web')).link);
     await shows('$12.00');
     assert.doesNotMatch(await page.locator('main').innerText(), /stripe|card|top-?up|plan|add money|available/i);
-
-    // The same before the cluster is upgraded.
-    await page.route('**/billing/show*', (route) => route.fulfill({ status: 409, json: { error: { code: 'LEVEL_TOO_LOW', message: 'too low' } } }));
-    await page.reload();
-    await shows('$12.00');
-    assert.equal(await page.locator('.banner').count(), 0);
     await page.goto('about:blank');
 });

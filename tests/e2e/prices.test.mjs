@@ -11,7 +11,6 @@ import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { Tenant, chat, edgesReady, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -246,16 +245,6 @@ test('rollback_makes_a_new_version_with_the_rows_of_an_earlier_one', async () =>
     assert.deepEqual(versions.slice(0, 5).map((one) => [one.version - version, one.rows, one.active, one.source]), [
         [4, 1, true, 'rollback to 1'], [3, 701, false, `rollback to ${version + 1}`], [2, 700, false, `rollback to ${version}`],
         [1, 701, false, 'set extra'], [0, 700, false, 'first']]);
-});
-
-test('rollback_takes_no_rows_from_a_node_that_does_not_know_versions', async (t) => {
-    const old = await Cluster.start(t, { nodes: 1, edges: 0, bin: oldPrograms('de8a761') });
-    const now = (...args) => run(program('holdfastctl'), ['price', ...args, '--config', old.dir], { check: false });
-    for (const input of ['1', '2']) {
-        assert.equal((await now('set', 'm', '--input', input, '--output', '1')).status, 0);
-    }
-    assert.match((await now('rollback')).stderr, /too old.*cluster upgrade/);
-    assert.equal((await old.ctl('price', 'list')).version, 2);
 });
 
 test('operators_at_the_same_time_lose_no_change', async () => {

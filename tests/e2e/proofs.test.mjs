@@ -330,13 +330,13 @@ test('F59_F43_F45_a_seeded_node_a_backup_and_a_restored_cluster_give_proofs', as
     assert.equal((await prove(hold, later, '--head', later, '--org', tenant.org, '--data', restored.dataDir(1))).charged_nanos, 7);
 });
 
-test('F59_F65_heads_begin_with_level_6', async (t) => {
+test('F59_F65_the_heads_of_an_old_log_begin_where_its_level_was_raised', async (t) => {
     const { cluster: old } = await openFixture(t, 'de8a761');
     await old.startAll();
-    assert.match((await old.tryCtl('heads')).json.error.message, /feature level 6/);
-    const { index, ordinal, command: settle } = (await readLog(old, 1)).commands.find(({ command, result }) => command.command === 'settle' && result.code === 'OK');
-    const raised = await old.ctl('cluster', 'upgrade');
     await closeHead(old);
+    const { commands } = await readLog(old, 1);
+    const { index, ordinal, command: settle } = commands.find(({ command, result }) => command.command === 'settle' && result.code === 'OK');
+    const raised = commands.findLast(({ command }) => command.command === 'feature_level');
     assert.equal((await heads(old))[0].first, raised.index);
     await notMade(`${index}:${ordinal}`, /before feature level 6/, '--org', settle.head.org, '--data', old.dataDir(1));
 });

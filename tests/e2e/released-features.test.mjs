@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { Direct } from '../released/direct.mjs';
 import { CENT, release as releaseOf, reserve, units } from '../released/holds.mjs';
-import { releasesWithLevel } from '../released/releases.mjs';
+import { LAST_RELEASE, releasesWithLevel } from '../released/releases.mjs';
 import { firstAddedEdge, suffixed } from '../released/routing.mjs';
 import { ofCustomer } from '../released/tiers.mjs';
 import { Admin } from './lib/admin.mjs';
@@ -29,13 +29,13 @@ async function storedStripe(t, { cluster, stored, clock }) {
     return Object.assign(stripe, { secretKey: secret('stripe.key'), webhookSecret: secret('stripe.whsec'), webhookUrl: `${cluster.made.web}/stripe/webhook` });
 }
 
-async function serviceGoesOn(t, release, level) {
+async function serviceGoesOn(t, release) {
     const opened = await openFixture(t, release), { cluster, stored, clock } = opened, { service, keys, holds } = stored, { web } = cluster.made;
     const stripe = await storedStripe(t, opened);
     const hooli = (...words) => cluster.ctl(...words, '--org', stored.orgs.hooli);
     const balance = async () => (await hooli('org', 'show')).balance_nanos;
     await start(cluster);
-    assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, NEW_LEVEL > level);
+    assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, NEW_LEVEL > LAST_RELEASE.level);
     await startEdge(cluster);
 
     await t.test('a session, a password, an invitation and a personal key work', async () => {
@@ -78,8 +78,8 @@ async function serviceGoesOn(t, release, level) {
     await proveAll(cluster, stored);
 }
 
-for (const { commit: release, level } of releasesWithLevel(7)) {
-    test(`F43_the_people_payments_and_batches_of_${release}_go_on_at_the_highest_level`, (t) => serviceGoesOn(t, release, level));
+for (const { commit: release } of releasesWithLevel(7)) {
+    test(`F43_the_people_payments_and_batches_of_${release}_go_on_at_the_highest_level`, (t) => serviceGoesOn(t, release));
 }
 
 test('F43_the_access_rules_provisional_prices_and_debts_of_671ea86_go_on_at_the_highest_level', async (t) => {
@@ -174,6 +174,7 @@ test('F43_the_leads_sign_ins_and_restore_of_db718756_go_on_at_the_highest_level'
     await lead.ok('budget/raise', { budget, name: String((await dev.ok('whoami')).member), by: '0.60' });
     assert.equal(await raised(), nanos('0.60'));
 
+    assert.equal((await tyrell('org', 'show')).refusal_mail, false, 'an older organisation must ask for these mails');
     assert.equal((await cluster.ctl('status')).restores.length, 1);
     const forget = async (setting) => (await cluster.tryCtl('cluster', 'forget', setting)).status;
     assert.deepEqual([await forget('openai_reporting_key'), await forget('anthropic_reporting_key')], [0, 1]);

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { releasesWithLevel } from '../released/releases.mjs';
+import { LAST_RELEASE, releasesWithLevel } from '../released/releases.mjs';
+import { Admin } from './lib/admin.mjs';
 import { NEW_LEVEL, adoptJournals, openFixture } from './lib/released.mjs';
 import { call, changedAnswers, proveAll, start, startEdge } from './lib/stored.mjs';
 import { nanos, readLog } from './lib/tenant.mjs';
@@ -27,7 +28,20 @@ async function goesOn(cluster, { keys, orgs }) {
     assert.equal(again.json.error.code, 'REFERENCE_USED');
 }
 
-for (const { commit: release, level } of releasesWithLevel(1)) {
+/** The stored tokens have the rights of their roles, also in a session of the dashboard. */
+async function tokensKeepTheirRights(cluster, { tokens }) {
+    const web = new Admin(cluster.made.web);
+    const statusesOf = async (who, name) => [
+        (await who.send('audit?format=csv')).status,
+        (await who.send('team/create', { name })).status,
+        (await who.send('deposit', { amount: '1' })).status,
+    ];
+    assert.deepEqual(await statusesOf(web.bearer(tokens.admin), 'by token'), [200, 200, 403]);
+    assert.deepEqual(await statusesOf(await web.session(tokens.admin), 'by session'), [200, 200, 403]);
+    assert.deepEqual(await statusesOf(web.bearer(tokens.viewer), 'by viewer'), [200, 403, 403]);
+}
+
+for (const { commit: release } of releasesWithLevel(1)) {
     test(`F43_the_cluster_of_${release}_answers_as_before_and_goes_on`, async (t) => {
         const { cluster, stored } = await openFixture(t, release);
         const acme = () => cluster.ctl('org', 'show', '--org', stored.orgs.acme);
@@ -58,13 +72,14 @@ for (const { commit: release, level } of releasesWithLevel(1)) {
             assert.deepEqual(await acme(), settled);
         });
 
-        await t.test('at its own level', async () => {
-            assert.equal((await cluster.ctl('cluster', 'status')).level, level);
+        await t.test('at the level of the last release', async () => {
+            assert.equal((await cluster.ctl('cluster', 'status')).level, LAST_RELEASE.level);
             await goesOn(cluster, stored);
+            await tokensKeepTheirRights(cluster, stored);
         });
 
         await t.test('at the highest level', async () => {
-            assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, NEW_LEVEL > level);
+            assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, NEW_LEVEL > LAST_RELEASE.level);
             await goesOn(cluster, stored);
             await proveAll(cluster, stored);
         });

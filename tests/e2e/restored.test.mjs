@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, copyFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
+import { LAST_RELEASE } from '../released/releases.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
 import { program } from './lib/place.mjs';
@@ -109,8 +110,8 @@ test('F45_F40_a_damaged_usage_store_is_left_out_and_made_from_the_log', async (t
     await isWhole(await restore(t, taken.to));
 });
 
-test('F45_F40_backups_go_both_ways_between_de8a761_and_this_version', async (t) => {
-    const bin = oldPrograms('de8a761');
+test('F45_F40_backups_go_both_ways_between_the_last_release_and_this_version', async (t) => {
+    const bin = oldPrograms(LAST_RELEASE.commit);
     const old = await Cluster.start(t, { nodes: 1, edges: 1, providerUrl: cluster.providerUrl, bin });
     await importPrices(old, { flat: priced({ input_cost_per_request: dollars(7) }) });
     const tenant = await Tenant.create(old, 'old', { deposit: '1' });

@@ -6,12 +6,11 @@ import { appendFileSync, readFileSync, readdirSync, statSync, writeFileSync } fr
 import { join as path } from 'node:path';
 import test, { after } from 'node:test';
 import { Admin } from './lib/admin.mjs';
-import { Cluster } from './lib/cluster.mjs';
 import { pauseProvider } from './lib/paused.mjs';
 import { join, linkIn, secretOf, sessionOf, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { freePorts, temporary } from './lib/place.mjs';
 import { Port, ROLE, credential, named, sha256, word } from './lib/port.mjs';
-import { Clock, oldPrograms } from './lib/released.mjs';
+import { Clock } from './lib/released.mjs';
 import { Tenant, chat, edgesReady, importPrices, post, priced, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -279,43 +278,13 @@ test('F32_no_file_has_an_address_a_name_a_password_or_a_link', async () => {
     assert.deepEqual(['data', 'archive', 'backup', 'replay.log'].filter((name) => !control.has(name)), [], 'the search finds an org\'s name');
 });
 
-test('F65_tokens_and_links_of_the_last_release_work_and_people_wait_for_the_level', async (t) => {
-    const old = await Cluster.start(t, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'], bin: oldPrograms('de8a761') });
-    const nobody = stranger(old.made.web);
-    const org = await Tenant.create(old, 'acme', { deposit: '5' });
-    const token = async (role) => (await org.ctl('token', 'create', '--label', role, '--role', role)).admin_token;
-    const [adminToken, viewerToken] = [await token('admin'), await token('viewer')];
-    const links = [(await org.ctl('web')).link, (await old.ctl('web')).link];
-    const senders = [nobody.bearer(adminToken), await nobody.session(adminToken), nobody.bearer(viewerToken), await nobody.session((await old.ctl('web')).link)];
-    const seen = () => Promise.all(senders.map((who) => Promise.all([who.send('audit?org=acme&format=csv'), who.send('team/create?org=acme', { name: word() }),
-        who.send('deposit?org=acme', { amount: '1' })].map(async (answer) => (await answer).status))));
-    const rights = [[200, 200, 403], [200, 200, 403], [200, 403, 403], [200, 200, 200]];
-    assert.deepEqual(await seen(), rights);
-
-    await old.endEdge(1);
-    await old.endNode(1);
-    old.bin = undefined;
-    await old.startAll();
-    assert.deepEqual(await seen(), rights);
-    const direct = await Port.open(t, old);
-    const head = { cred: old.operatorToken(), org: org.org };
-    const news = async () => (await direct.batch([
-        ['invite_make', head, direct.invitation('owner')],
-        ['people_set', head, { title: 'Acme' }],
-        ['budget_put', head, { scope: 1, window: 1, limit: 1, mode: 1, status: 402, models: [{ model: 'a*' }] }],
-        ['budget_put', head, { scope: 10, selector: '*', window: 1, limit: 1, mode: 1, status: 402 }],
-        ['service_make', { cred: head.cred }, { name: 'people', rights: 2, secret: sha256(word()) }],
-        ['token_create', head, { ...named(credential('ad')), label: 'owner', role: ROLE.owner }],
-        ['link_make', head, { secret: sha256(word()), role: ROLE.owner, ttl_s: 60 }],
+test('F35_no_token_or_link_has_the_role_owner', async () => {
+    const org = await Tenant.create(cluster, word());
+    const head = { cred: cluster.operatorToken(), org: org.org };
+    const codesFor = async (role) => (await port.batch([
+        ['token_create', head, { ...named(credential('ad')), label: word(), role }],
+        ['link_make', head, { secret: sha256(word()), role, ttl_s: 60 }],
     ])).map(({ code }) => code);
-    assert.deepEqual(await news(), [...Array(5).fill('LEVEL_TOO_LOW'), 'MALFORMED', 'MALFORMED']);
-    assert.match((await org.tryCtl('member', 'invite', '--email', address())).json.error.message, /level 5.*cluster upgrade/);
-
-    await old.ctl('cluster', 'upgrade');
-    assert.deepEqual(await news(), [...Array(5).fill('OK'), 'MALFORMED', 'MALFORMED']);
-    assert.deepEqual(await seen(), rights);
-    senders.push(await nobody.session(links[0]), await nobody.session(links[1]));
-    assert.deepEqual(await seen(), [...rights, rights[0], rights[3]]);
-    await old.stop();
-    assert.equal((await old.replay(1)).status, 0);
+    assert.deepEqual(await codesFor(ROLE.owner), ['MALFORMED', 'MALFORMED']);
+    assert.deepEqual(await codesFor(ROLE.admin), ['OK', 'OK']);
 });

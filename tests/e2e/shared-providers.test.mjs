@@ -8,7 +8,6 @@ import { Admin } from './lib/admin.mjs';
 import { join as joinOrg } from './lib/people.mjs';
 import { Port, credential } from './lib/port.mjs';
 import { run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { hangUp, redated, reload } from './lib/reload.mjs';
 import { metricsOf } from './lib/scripted.mjs';
 import { SharedProviders, Upstream } from './lib/shared-providers.mjs';
@@ -428,27 +427,6 @@ test('--probe calls the shared providers', async (t) => {
     const { stdout, stderr } = await check(site, '--probe', '--model', 'flat');
     assert.match(stdout, /^1 target: /m, stderr);
     assert.ok(upstream.requests.some(({ model, key }) => model === 'flat' && key === upstream.key('a')));
-});
-
-test('below the level, an edge serves its file and refuses changes', async (t) => {
-    const site = await SharedProviders.make(t, upstream, { bin: oldPrograms('671ea86') });
-    const { cluster } = site;
-    site.configure(1, `${inFile(site, 'own', 'own')}[target flat own]\n`);
-    await cluster.startNode(1);
-    await cluster.leader();
-    await site.fund();
-    cluster.bin = undefined;
-    await cluster.startEdge(1);
-    await edgesReady(cluster);
-    assert.equal(await site.servedBy(), 'own');
-    await cluster.endNode(1);
-    await cluster.startNode(1);
-    await cluster.leader();
-    assert.equal((await site.editor.send('provider/add', upstream.provider('a'))).code, 'LEVEL_TOO_LOW');
-    await cluster.ctl('cluster', 'upgrade');
-    await site.register(t);
-    await site.change('add', upstream.provider('a'));
-    assert.equal(await site.servedBy('other'), 'a');
 });
 
 test('F92 a new OpenRouter or xAI gets trust_cost = auto, and Claude cache_marks = add', async (t) => {

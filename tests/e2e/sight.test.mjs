@@ -11,7 +11,6 @@ import { ABSOLUTE, DOLLAR, newChild } from './lib/cast.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { root } from './lib/place.mjs';
 import { Port, ROLE, credential, named, sha256, uuidText } from './lib/port.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { REQUESTS } from './lib/requests.mjs';
 import { sendRoute } from './lib/routes.mjs';
 import { chat, importPrices, priced } from './lib/tenant.mjs';
@@ -423,13 +422,4 @@ test('a lead needs a team, and the flags end with it or with the membership', as
     assert.equal((await flags(sam)).lead, true);
     await signIn(research);
     assert.equal((await flags(sam)).lead, false);
-});
-
-test('the ledger also filters for an older edge', async () => {
-    await see('own');
-    await cluster.endEdge(1);
-    cluster.bin = oldPrograms('11b6b659');
-    await cluster.startEdge(1);
-    assertOnly(await sweep(ann.session, [askAdminApi]), [ann]);
-    assert.equal(await spent(ann.web), ann.cost);
 });

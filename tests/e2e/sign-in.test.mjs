@@ -235,7 +235,7 @@ test('F33_a_wrong_section_and_another_vault_are_named', async () => {
     assert.equal(await metric('unavailable'), 1);
 });
 
-test('F33_signing_in_begins_without_a_restart_when_level_and_token_are_right', async (t) => {
+test('F33_signing_in_begins_without_a_restart_when_the_token_is_right', async (t) => {
     const { cluster: old } = await openFixture(t, 'de8a761');
     const [port] = await freePorts(1);
     const browser = stranger(`http://127.0.0.1:${port}`);
@@ -253,8 +253,6 @@ test('F33_signing_in_begins_without_a_restart_when_level_and_token_are_right', a
         await old.edges.get(1).waitLine(logged);
         assert.match((await tryPassword('ann@example.com', PASSWORD, browser)).text, answered);
     };
-    await says(/feature level is below 5.*cluster upgrade/);
-    await until('the upgrade', () => old.ctl('cluster', 'upgrade'));
     await says(/lacks the right 'people'/);
     await service('people');
     useToken('people');

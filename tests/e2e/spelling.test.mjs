@@ -13,7 +13,6 @@ import { Cluster } from './lib/cluster.mjs';
 import { DESKTOP, WITH_DASHBOARD, launchBrowser, titled, visit } from './lib/dashboard.mjs';
 import { program } from './lib/place.mjs';
 import { files } from './lib/programs.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { Tenant, chat, dollars, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -282,48 +281,33 @@ test('the_dashboard_offers_names_warns_and_counts', async () => {
     await page.close();
 });
 
-test('an_old_level_a_gap_and_a_store_that_is_busy_or_off_are_told_and_fail_nothing', async (t) => {
-    const old = Cluster.make(t, { ...WITH_DASHBOARD, bin: oldPrograms('de8a761') });
-    await old.init();
-    await old.startNode(1);
-    await old.leader();
+test('a_gap_and_a_store_that_is_busy_or_off_are_told_and_fail_nothing', async (t) => {
+    const own = await Cluster.start(t, WITH_DASHBOARD);
     const restart = async (meanwhile) => {
-        await old.endNode(1);
+        await own.endNode(1);
         meanwhile();
-        await old.startNode(1);
-        await old.leader();
+        await own.startNode(1);
+        await own.leader();
     };
-    await restart(() => { old.bin = undefined; });
-    await old.startEdge(1);
-    await importPrices(old, PRICES);
-    const org = await company('old', { on: old });
+    await importPrices(own, PRICES);
+    const org = await company('gaps', { on: own });
     await org.call('Globex');
-    await org.call('Globex ');
-    const low = await org.api.ok('budget/put', { scope: 'customer', subject: 'Globex ', limit: '1', count_spent: true });
-    assert.equal(low.counted, false);
-    assert.match(low.notice, /blanks at the ends of 'Globex ' count until 'holdfastctl cluster upgrade'[^]*not counted: that needs 'holdfastctl cluster upgrade'/);
+    const { budget } = await org.put('customer', 'Globex');
+    const count = () => org.ctl('budget', 'put', '--budget', String(budget), '--count-spent');
 
-    await old.ctl('cluster', 'upgrade');
-    for (const { calls } of [await org.ctl('calls', '--customer', 'Globex '), await org.api.ok('calls?customer=Globex%20')]) {
-        assert.deepEqual(calls.map((call) => call.customer), ['Globex ']); // as it is stored
-    }
-    const count = () => org.ctl('budget', 'put', '--budget', String(low.budget), '--count-spent');
-    assert.match((await count()).notice, /^'Globex ' was stored with blanks[^\n]*$/);
-    assert.equal((await org.counter(low.budget)).spent_nanos, 2 * PRICE);
-
-    const lock = new DatabaseSync(join(old.dataDir(1), 'usage/usage.sqlite'), { timeout: 10_000 });
+    const lock = new DatabaseSync(join(own.dataDir(1), 'usage/usage.sqlite'), { timeout: 10_000 });
     lock.exec('BEGIN IMMEDIATE');
     await org.call('Globex');
-    assert.match((await org.api.ok('budget/put', { budget: low.budget, count_spent: true })).notice, /not counted: the usage store is busy/);
+    assert.match((await org.api.ok('budget/put', { budget, count_spent: true })).notice, /not counted: the usage store is busy/);
     lock.close();
 
-    appendFileSync(join(old.dir, 'node-1.conf'), '\n[report]\nclose_gaps = false\n');
-    await restart(() => rmSync(join(old.dataDir(1), 'usage'), { recursive: true }));
+    appendFileSync(join(own.dir, 'node-1.conf'), '\n[report]\nclose_gaps = false\n');
+    await restart(() => rmSync(join(own.dataDir(1), 'usage'), { recursive: true }));
     assert.match((await count()).notice, /the count may be too low/);
     assert.equal((await org.put('user', 'ann')).names[0].used, null);
 
-    await restart(() => appendFileSync(join(old.dir, 'node-1.conf'), '\n[report]\nusage = off\n'));
-    await edgesReady(old);
+    await restart(() => appendFileSync(join(own.dir, 'node-1.conf'), '\n[report]\nusage = off\n'));
+    await edgesReady(own);
     for (const made of [await count(), await org.api.ok('budget/put', { scope: 'user', subject: 'bob', limit: '1', count_spent: true })]) {
         assert.equal(made.counted, false);
         assert.match(made.notice, /not counted: the usage store is off/);

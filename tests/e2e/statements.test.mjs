@@ -596,8 +596,6 @@ test('F70_months_before_the_level_have_only_lines', async (t) => {
     await Promise.all([1, 2, 3].map((n) => old.startNode(n)));
     await old.leader();
     const org = new Tenant(old, 'acme');
-    assert.match((await org.tryCtl('statement')).stderr, /statements need feature level 6/);
-    await until('the upgrade', () => old.ctl('cluster', 'upgrade'));
     await org.ctl('deposit', '--amount', '1');
     const raised = await org.ctl('statement');
     assert.deepEqual([raised.closing_balance, raised.lines.length > 0], [undefined, true]);

@@ -6,7 +6,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { root } from './lib/place.mjs';
-import { Port } from './lib/port.mjs';
 import { run } from './lib/process.mjs';
 import { screenOf } from './lib/terminal.mjs';
 import { Tenant, chat, importPrices, priced } from './lib/tenant.mjs';
@@ -125,14 +124,10 @@ test('F115_apply_counts_no_spending_of_a_team_in_the_default_that_its_budget_rep
     assert.deepEqual((await org.ctl('apply', file)).changes, []);
 });
 
-test('F115_old_programs_keep_their_columns_and_change_no_default', async (t) => {
-    const { org, put } = await makeOrg('old');
-    const plain = (await put('*', '1')).budget, marked = (await put('*', '2', '--default', 'yes')).budget;
-    const ofChat = (await put('*', '3', '--team', 'chat')).budget;
-    const old = Object.assign(await Port.open(t, cluster), { level: 19 });
-    const cred = (await org.ctl('token', 'create', '--label', 'admin', '--role', 'admin')).admin_token;
-    const results = await old.batch([marked, ofChat, plain].map((budget) => ['budget_delete', { cred }, { budget }]));
-    assert.deepEqual(results.map(({ code }) => code), ['MALFORMED', 'MALFORMED', 'OK']);
+test('F115_a_default_adds_no_column_to_budget_list_in_a_pipe', async () => {
+    const { org, put } = await makeOrg('piped');
+    await put('*', '2', '--default', 'yes');
+    await put('*', '3', '--team', 'chat');
     for (const args of [['list'], ['list', '--csv']]) {
         const { stdout } = await run(cluster.program('holdfastctl'), ['budget', ...args, '--org', org.org, '--config', cluster.dir], { env: cluster.env });
         assert.match(stdout, /^budget/i);

@@ -10,7 +10,6 @@ import { Cluster } from './lib/cluster.mjs';
 import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
 import { run } from './lib/process.mjs';
 import { addCourier, environment, startReceivers } from './lib/receivers.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { reload } from './lib/reload.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
@@ -117,20 +116,10 @@ test('F86 a certificate without the edge\'s name is listed, and no tenant hears 
     assert.equal((await cluster.ctl('cluster', 'upgrade')).notice, undefined);
     await assertIdle();
 
-    // The last release reads the new alert, and its courier goes on delivering the kinds that it knows.
-    const old = oldPrograms('c5cb549');
-    const oldCtl = async (...args) => (await run(join(old, 'holdfastctl'), [...args, '--json', '--config', cluster.dir], { env: cluster.env })).json;
-    await cluster.endEdge(1);
-    edit(cluster, 'edge-1.conf', /^api_url.*\n/m, '');
-    await cluster.startEdge(1, { instead: join(old, 'holdfast-edge') });
-    assert.equal((await oldCtl('alert', 'list', '--org', 'acme')).alerts[0].label, 'certificate_name');
-    await assertIdle();
-    await oldCtl('channel', 'test', '--org', 'acme', '--channel', '1');
-    await passUntil('the test', () => told('acme')[1]);
-    await cluster.endEdge(1);
-    await cluster.startEdge(1);
-    await passUntil('the end', () => told('acme')[2]);
-    assert.deepEqual(told('acme').map(({ kind }) => kind), ['trouble', 'test', 'trouble_ended']);
+    assert.equal((await cluster.ctl('alert', 'list', '--org', 'acme')).alerts[0].label, 'certificate_name');
+    await change(/^api_url.*\n/m, '');
+    await passUntil('the end', () => told('acme')[1]);
+    assert.deepEqual(told('acme').map(({ kind }) => kind), ['trouble', 'trouble_ended']);
     assert.deepEqual((await tenant.ctl('alert', 'list')).alerts, []);
 });
 

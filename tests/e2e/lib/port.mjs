@@ -5,9 +5,8 @@ import assert from 'node:assert/strict';
 import { createCipheriv, createHash, createHmac, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CODES, NONE, REQUEST, Wire, bytesOf, command, decode, fieldsOf, query, request, rowOf, uuid7 } from './wire.mjs';
+import { ANY_LEVEL, CODES, NONE, REQUEST, Wire, bytesOf, command, decode, fieldsOf, query, request, rowOf, uuid7 } from './wire.mjs';
 
-const ANY_LEVEL = 0xffff;
 export const ROLE = { operator: 1, admin: 4, viewer: 5, owner: 6, member: 7, scim: 8 };
 
 export const sha256 = (text) => createHash('sha256').update(text).digest();
@@ -38,8 +37,6 @@ function seal(key, text) {
 export class Port {
     #wire;
     #vault;
-    /** The feature level that the requests say their sender knows. */
-    level = ANY_LEVEL;
 
     /** clock: as in released.mjs, if the cluster's is not the machine's. */
     static async open(t, cluster, clock = Date) {
@@ -61,7 +58,7 @@ export class Port {
     }
 
     async #ask(kind, items) {
-        const [head, answers] = await this.#wire.ask(request(this.cluster.made.cluster, kind, items, this.level));
+        const [head, answers] = await this.#wire.ask(request(this.cluster.made.cluster, kind, items, ANY_LEVEL));
         assert.equal(answers.length, items.length, `the node answered ${head}`);
         return answers;
     }

@@ -53,8 +53,7 @@ async function goOnFromBackup(life, machine, backup, command) {
 export async function restore(life) {
     const backup = life.draw.of(life.backups), command = section(BACKUP, 'Restore');
     let { configuration } = backup;
-    const needsItsToken = backup.isOld && life.hasRotatedToken; // Its feature level has no `token reset`.
-    if (life.draw.below(2) && !needsItsToken && configuration.secrets === life.secrets) {
+    if (life.draw.below(2) && configuration.secrets === life.secrets) {
         life.tell('with a present configuration');
         configuration = copyConfiguration(life, life.anyMachine());
     }
