@@ -10,7 +10,7 @@ add_subdirectory(attention)
 # The deterministic node: events in, effects out. The simulator links the same library.
 add_library(holdfast_node STATIC
     node/addresses.c node/admission.c node/answer.c node/checkpoint.c node/clock_guard.c node/config.c node/consensus.c
-    node/disk_space.c node/divergence.c node/exit.c node/faults.c node/crowd.c node/handover.c node/intake.c
+    node/disk_space.c node/divergence.c node/exit.c node/faults.c node/floor.c node/crowd.c node/handover.c node/intake.c
     node/lanes.c node/lineage.c node/members.c node/node.c node/progress.c node/propose.c node/quarantine.c
     node/reads.c node/reply.c node/request.c node/round.c node/slow_disk.c node/status.c node/trim.c node/view.c
     node/tenure.c node/token_reset.c report/counters.c report/drift.c report/live.c)

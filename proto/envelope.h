@@ -10,8 +10,9 @@
  * Commands, queries and answers are bins. The list of a reply is empty if its status is not `done`.
  *
  * The version of a request is the highest feature level whose fields the client can read. The reply
- * has no others. Its version is that one, or the node's if that is lower. Version 1 is answered for
- * ever. Nodes that know only level 1 answer any other version with bad_frame.
+ * has no others. Its version is that one, or the node's if that is lower. Direct clients send their
+ * commands in version 1, which is answered for ever. Other versions below the floor (proto/level.h)
+ * can only end or extend holds, and are answered in version 1.
  */
 #ifndef HOLDFAST_PROTO_ENVELOPE_H
 #define HOLDFAST_PROTO_ENVELOPE_H

@@ -114,7 +114,7 @@ struct net_frame *reply_frame_commands(struct core_machine *m, const struct requ
             .ordinal = c->ordinal,
             .chain = c->chain,
             .result = {(const char *)r->results + c->result, c->result_n}};
-        if (r->version >= PROTO_LEVEL_SIGHT && c->result_n > 0 && is_refusal(item.result))
+        if (r->version != PROTO_ENVELOPE_VERSION && c->result_n > 0 && is_refusal(item.result))
             item.result = mark_if_private(m, c, item.result, marked);
         put_item(&w, item);
     }

@@ -10,6 +10,10 @@
 #include "proto/envelope.h"
 #include "proto/net/frame.h"
 
+/* The sender of an outdated request or command gets this reason. */
+#define REQUEST_OUTDATED                                                                           \
+    "this program is older than " PROTO_FLOOR_VERSION ", so it can only end its holds: upgrade it"
+
 struct request;
 
 enum request_state { REQUEST_WAITING, REQUEST_PROPOSED, REQUEST_EXPIRED, REQUEST_ANSWERED };
@@ -23,6 +27,7 @@ struct request_command {
     bool heavy;   /* it changes many records and may take a millisecond */
     bool doubted; /* a trial has refused it; the next one decides */
     bool judged;  /* it would not be refused, so it goes into the log (intake.h) */
+    bool outdated; /* its sender is too old for it (ledger/node/floor.h) */
     uint8_t lane; /* request_lane */
     enum request_state state;
     int64_t deadline_us; /* 0: none */

@@ -247,8 +247,6 @@ static void put_risks(struct filling *f)
     const struct risk_facts *risks = &f->risks;
     if (risks->local_backup)
         put_fact(f, RISK_FACT_LOCAL_BACKUP, 1, "");
-    if (risks->upgraded_us != 0)
-        put_fact(f, RISK_FACT_UPGRADED, risks->upgraded_us, "");
     if (risks->missed_node.id != 0)
         put_fact(f, RISK_FACT_MISSED_NODE, risks->missed_node.id, risks->missed_node.text);
     for (const struct risk_repair *r = risks->repairs; r < risks->repairs + RISK_REPAIRS_MAX; r++)

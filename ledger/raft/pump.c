@@ -175,6 +175,30 @@ int pump_transfer(struct pump *p, struct pump_now now, uint64_t peer)
     return pump_leave(p, transfer(p, peer));
 }
 
+static int campaign(struct pump *p)
+{
+    const struct notice_tip tip = pump_tip(p);
+    if (p->restarting || p->raft.state != RAFT_FOLLOWER || !pump_may_support(p, tip))
+        return 0;
+    struct raft_message m = {.type = RAFT_TIMEOUT_NOW,
+                             .server_id = p->raft.follower_state.current_leader.id,
+                             .server_address = p->address,
+                             .timeout_now = {.term = raft_current_term(&p->raft),
+                                             .last_log_index = tip.index,
+                                             .last_log_term = tip.term}};
+    struct raft_event event = {.type = RAFT_RECEIVE};
+    event.receive.message = &m;
+    return pump_step(p, &event, NULL);
+}
+
+int pump_campaign(struct pump *p, struct pump_now now)
+{
+    int rv = pump_enter(p, now);
+    if (rv)
+        return rv;
+    return pump_leave(p, campaign(p));
+}
+
 void pump_suspect(struct pump *p, struct pump_now now, uint64_t peer, unsigned delay_ms)
 {
     struct raft *r = &p->raft;

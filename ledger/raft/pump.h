@@ -158,6 +158,10 @@ __attribute__((warn_unused_result)) int pump_send_notice(struct pump *p, struct 
 __attribute__((warn_unused_result)) int pump_marker(struct pump *p, struct pump_now now,
                                                     uint64_t applied_index);
 
+/* Starts an election at once, as if the leader had handed over to this follower. That is safe at any
+ * time. If this log is behind, the cluster has no leader for an election timeout. */
+__attribute__((warn_unused_result)) int pump_campaign(struct pump *p, struct pump_now now);
+
 /* The connection to `peer` is lost. If it is the leader, and is not heard again, we start an
  * election after delay_ms instead of a whole election timeout. That is safe at any time; the
  * followers' delays should differ. Has no effects, and cannot fail. */

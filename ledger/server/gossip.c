@@ -35,8 +35,7 @@ static bool has_other_members(const struct roster *r, uint32_t self)
     return false;
 }
 
-/* A copy that ran would take over as soon as its original restarts. Older nodes would even believe
- * it at once. */
+/* A copy that ran would take over as soon as its original restarts. */
 static int end_if_copied(struct server *s, const struct roster_claim *last)
 {
     char why[PROTO_NAME_MAX + 240];

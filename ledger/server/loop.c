@@ -60,6 +60,7 @@ void server_loop(struct server *s)
         if (!n->failed)
             node_timers(n, server_now());
         node_propose(n);
+        floor_turn(&s->floor, n);
         server_origin_turn(s);
         server_daily_turn(s);
         server_expiry_turn(s);

@@ -10,7 +10,6 @@
 enum {
     IN_FLIGHT_DEFAULT = 8,
     REQUEST_TIMEOUT_DEFAULT_MS = 2000,
-    MEMBERS_DEFAULT_MS = 30000,
     WAKE_MAX_MS = 60000
 };
 
@@ -38,13 +37,11 @@ static void run(void *ctx)
         ledger_arrived(c, &arrival, now_ms);
     ledger_expire(c, now_ms);
     ledger_doubt(c, now_ms);
-    ledger_ask_members(c, now_ms);
     uint64_t at_ms = ledger_dispatch(c, now_ms);
-    const uint64_t doubt_ms = ledger_doubt_at(c), ask_ms = ledger_ask_members_at(c);
+    const uint64_t doubt_ms = ledger_doubt_at(c);
     c->running = false;
     ledger_channel_flush(c->channel); /* the ledger works while the loop serves its other sockets */
     at_ms = doubt_ms < at_ms ? doubt_ms : at_ms;
-    at_ms = ask_ms < at_ms ? ask_ms : at_ms;
     at_ms = c->earliest_ms < at_ms ? c->earliest_ms : at_ms;
     ledger_channel_wake_in(c->channel, ms_until(at_ms));
 }
@@ -114,8 +111,6 @@ static struct ledger_client *make(const struct ledger_client_config *config)
     c->in_flight = config->in_flight ? config->in_flight : IN_FLIGHT_DEFAULT;
     c->request_timeout_ms =
         config->request_timeout_ms ? config->request_timeout_ms : REQUEST_TIMEOUT_DEFAULT_MS;
-    c->members_ms = config->members_ms ? config->members_ms : MEMBERS_DEFAULT_MS;
-    c->ask_ms = base_mono_ms() + c->members_ms;
     c->leader = -1;
     c->earliest_ms = UINT64_MAX;
     base_random(&c->random, sizeof c->random);
@@ -265,7 +260,7 @@ uint32_t ledger_client_leader(const struct ledger_client *c)
 
 uint32_t ledger_client_level(const struct ledger_client *c)
 {
-    return c->level > 0 ? c->level : PROTO_LEVEL_FIRST;
+    return c->level > PROTO_LEVEL_FLOOR ? c->level : PROTO_LEVEL_FLOOR;
 }
 
 unsigned ledger_client_queued(const struct ledger_client *c)

@@ -57,7 +57,6 @@ struct ledger_client_config {
         *keyring; /* if set, used instead of the two files; must outlive the client */
     unsigned in_flight;          /* requests with commands under way at once; 0: 8 */
     unsigned request_timeout_ms; /* of one attempt; 0: 2000 */
-    unsigned members_ms;         /* between two questions who is in the cluster; 0: 30000 */
     uv_loop_t *loop;             /* NULL: the client's own, run by ledger_client_wait */
 };
 
@@ -116,7 +115,8 @@ __attribute__((warn_unused_result)) int ledger_client_status(struct ledger_clien
 bool ledger_client_wait(struct ledger_client *c, const bool *flag, unsigned timeout_ms);
 
 uint32_t ledger_client_leader(const struct ledger_client *c); /* node id; 0: not known */
-/* The feature level in force, by the replies so far; 1 before the first. Send no field above it. */
+/* The feature level in force, by the replies so far; at least PROTO_LEVEL_FLOOR. Send no
+ * field above it. */
 uint32_t ledger_client_level(const struct ledger_client *c);
 unsigned ledger_client_queued(const struct ledger_client *c);
 /* The nodes of the configuration, in its order, then those learned, each with its current address.

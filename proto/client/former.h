@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The *former* clusters, which a restore or a survivor has replaced by this one. `setup` gives each
  * an empty section [retires UUID] in node.conf, and `grow` copies that file to each new machine.
- * Earlier releases ignore an empty section, but refuse an unknown key. So the node can still go back
- * to the release of its feature level. 0.20.0 and 0.21.0 wrote the key `retires` of [node] instead.
+ * A node.conf from 0.20.0 or 0.21.0 has the key `retires` of [node] instead.
  */
 #ifndef HOLDFAST_PROTO_CLIENT_FORMER_H
 #define HOLDFAST_PROTO_CLIENT_FORMER_H

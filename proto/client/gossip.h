@@ -5,7 +5,7 @@
  * Whoever has dialled a node sends it a message when the connection opens, and then regularly. The
  * node answers with a message of the same form. A roster is believed only if it comes from a node.
  * A revocation is taken from anybody, if the CA has signed it. Nothing is taken from a message with
- * another cluster's UUID. An older node refuses the first message, and gets no further one.
+ * another cluster's UUID.
  *
  * A process has one struct gossip, which any thread may use. A link belongs to the thread of its
  * connection. Nothing here touches the disk; recall.h does.
@@ -31,7 +31,7 @@ struct gossip_tenure {
     int64_t since_us, until_us;
 };
 
-/* A node's requests and answers say this, from 0.22.0 on. It is all zero in other messages. */
+/* A node's requests and answers say this. It is all zero in other messages. */
 struct gossip_standing {
     struct gossip_tenure tenure;
     bool refuses_to_retire; /* See ledger/server/retirement.h. */

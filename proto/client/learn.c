@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Nodes that have joined, moved or left since our configuration was written. The roster tells of them
- * (gossip.h). Nodes before 0.16.0 do not gossip, so there are two more sources for joined nodes: a
- * reply that names a leader says where it is, and the leader is asked for all members now and then.
+ * (gossip.h). So does a reply that names a leader, and the status of a node.
  *
  * A wrong answer costs a place among the learned nodes at most. The configured ones stay, and so
  * does a node that is connected: its certificate has proved its name.
@@ -11,8 +10,6 @@
 #include "proto/client/gossip.h"
 
 #include <stdio.h>
-
-enum { ASK_TIMEOUT_MS = 2000 };
 
 static bool is_in_use(const struct ledger_client *c, unsigned node)
 {
@@ -141,32 +138,4 @@ unsigned ledger_client_informed(const struct ledger_client *c)
         if (!c->removed[i] && ledger_channel_informed(c->channel, i))
             n++;
     return n;
-}
-
-/* ---- asking ---- */
-
-static void on_answer(void *arg, const struct ledger_answer *answer)
-{
-    struct ledger_client *c = arg;
-    (void)answer; /* every status is read by ledger_learn_members */
-    c->asking = false;
-}
-
-uint64_t ledger_ask_members_at(const struct ledger_client *c)
-{
-    return c->leader < 0 || c->asking ? UINT64_MAX : c->ask_ms;
-}
-
-void ledger_ask_members(struct ledger_client *c, uint64_t now_ms)
-{
-    if (now_ms < ledger_ask_members_at(c))
-        return;
-    c->ask_ms = now_ms + c->members_ms;
-    struct ledger_item *item =
-        ledger_item_new(LEDGER_STATUS, ASK_TIMEOUT_MS, on_answer, c, NULL, 0);
-    if (!item)
-        return;
-    item->node = (unsigned)c->leader;
-    c->asking = true;
-    ledger_enqueue(c, &c->others, item);
 }

@@ -80,7 +80,6 @@ static bool read_history(struct survey_log *log, const struct proto_fact *fact)
         trouble->kind = (enum archive_trouble_kind)fact->number;
         attention_copy_text(trouble->cause, sizeof trouble->cause, fact->text);
     } else if (proto_str_is(fact->name, "archive_last")) {
-        log->archive.told = true;
         log->archive.unread = fact->number < 0;
         if (fact->number > 0)
             log->archive.last = (uint64_t)fact->number;
@@ -118,8 +117,6 @@ static bool read_risk(struct risk_facts *risks, const struct proto_fact *f)
         read_repair(risks, f, false);
     } else if (proto_str_is(f->name, RISK_FACT_REPAIRED_LOG)) {
         read_repair(risks, f, true);
-    } else if (proto_str_is(f->name, RISK_FACT_UPGRADED)) {
-        risks->upgraded_us = bounded_time(f->number);
     } else if (proto_str_is(f->name, RISK_FACT_MISSED_NODE)) {
         risks->missed_node.id = (uint32_t)f->number;
         attention_copy_text(risks->missed_node.text, sizeof risks->missed_node.text, f->text);

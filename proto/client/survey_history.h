@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Judges from a survey how far back the nodes' logs reach, and how many copies they are. Archives
- * count only for `complete` (survey_last_copy.h). Nodes before 0.16.0 do not say where their logs begin.
+ * count only for `complete` (survey_last_copy.h).
  */
 #ifndef HOLDFAST_PROTO_CLIENT_SURVEY_HISTORY_H
 #define HOLDFAST_PROTO_CLIENT_SURVEY_HISTORY_H
@@ -20,7 +20,6 @@ struct survey_log {
     int64_t percent;
     char trouble[PROTO_REASON_MAX + 1]; /* why the fetching keeps failing; "": it does not */
     struct survey_archive {
-        bool told;            /* Nodes before 0.20.0 tell nothing about their archives. */
         bool unread;          /* The node has just started, and has yet to read it. */
         uint64_t first, last; /* 0: it has no entries */
         char folder[PROTO_REASON_MAX + 1]; /* "": the node has none */

@@ -10,7 +10,7 @@ enum { FOLDER_SHOWN = 90 }; /* The advice has room for two paths of this length.
 
 static bool is_known(const struct survey_log *log)
 {
-    return log->first > 0 && !log->archive.unread && (log->archive.told || !log->trims);
+    return log->first > 0 && !log->archive.unread;
 }
 
 static bool has_archive(const struct survey_log *log)

@@ -6,9 +6,6 @@
 
 #include "proto/client/survey.h"
 
-/* `status` gives a notice if the feature level is not raised this many days after an upgrade. */
-enum { SURVEY_OLD_LEVEL_DAYS = 30 };
-
 /* Adds the lines of the kinds `local_backup`, `two_voters`, `unreachable_node` and `old_level`. */
 void survey_risks_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n);
 /* Adds the line of the kind `unreachable_node`. Its subject is the node, so that all edges share it. */

@@ -19,6 +19,7 @@ static const struct {
     [REFUSED_OTHER_CLUSTER] = {FACT_PREFIX "other_cluster", "its cluster.conf has another UUID"},
     [REFUSED_EXPIRED] = {FACT_PREFIX "expired", "its certificate has expired"},
     [REFUSED_REVOKED] = {FACT_PREFIX "revoked", "its certificate is revoked"},
+    [REFUSED_TOO_OLD] = {FACT_PREFIX "too_old", "it is older than version " PROTO_FLOOR_VERSION},
 };
 
 /* ---- the list ---- */
@@ -46,7 +47,7 @@ void refused_edges_age(struct refused_edges *list, uint64_t mono_ms)
     list->n = kept;
 }
 
-/* ---- facts. An older holdfastctl shows their texts in the node's note ---- */
+/* ---- facts ---- */
 
 struct proto_fact refused_edge_fact(const struct refused_edge *edge,
                                     char text[REFUSED_EDGE_FACT_BYTES])
@@ -94,6 +95,8 @@ static void advise(const struct refused_edge *edge, char *out, size_t size)
 {
     if (edge->cause == REFUSED_EXPIRED)
         (void)snprintf(out, size, RENEW_EDGE_ADVICE, edge->name);
+    else if (edge->cause == REFUSED_TOO_OLD)
+        (void)snprintf(out, size, "Upgrade that edge, or stop it once its calls have ended.");
     else if (edge->cause == REFUSED_REVOKED)
         (void)snprintf(out, size,
                        "If it was removed or captured, stop it, or block its address. Otherwise "
@@ -114,7 +117,9 @@ void refused_edges_lines(struct attention_list *lines, const struct refused_edge
     for (unsigned i = 0; i < list->n; i++) {
         const struct refused_edge *edge = &list->of[i];
         advise(edge, advice, sizeof advice);
-        attention_say(lines, ATTENTION_refused_edge, edge->name, edge->since_us, advice,
+        const enum attention_kind kind =
+            edge->cause == REFUSED_TOO_OLD ? ATTENTION_old_edge : ATTENTION_refused_edge;
+        attention_say(lines, kind, edge->name, edge->since_us, advice,
                       "The ledger refuses the edge %s at %s: %s.", edge->name, edge->address,
                       causes[edge->cause].text);
     }

@@ -29,7 +29,13 @@ enum {
     "On a machine with the CA keys, run 'holdfastctl certs renew --name %s'. Copy the renewed "    \
     "files to the edge, and reload it. For an added edge, 'add-edge --ssh' does all of this."
 
-enum refused_cause { REFUSED_OTHER_CLUSTER, REFUSED_EXPIRED, REFUSED_REVOKED, REFUSED_CAUSES };
+enum refused_cause {
+    REFUSED_OTHER_CLUSTER,
+    REFUSED_EXPIRED,
+    REFUSED_REVOKED,
+    REFUSED_TOO_OLD,
+    REFUSED_CAUSES
+};
 
 struct refused_edge {
     char name[REFUSED_EDGE_NAME_MAX + 1];       /* It has no space. */

@@ -7,13 +7,11 @@ import test from 'node:test';
 import { Apart } from './lib/apart.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { FastClock } from './lib/fast-clock.mjs';
-import { Clock, NEW_LEVEL, oldPrograms } from './lib/released.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { importPrices, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const NEEDS_ATTENTION = 4; // the exit status of `status --check`
-const DAY_MS = 86_400_000;
 const OTHER_DISK = '/dev/shm';
 const NO_PROVIDER = 'http://127.0.0.1:9/v1';
 
@@ -103,46 +101,4 @@ test('status --check fails while edges cannot reach a node, also the leader, and
     await listed(['two_voters']);
     await listed(['two_voters'], ofLeader);
     assert.deepEqual([await exitOf('--strict'), await exitOf('--check')], [0, NEEDS_ATTENTION]);
-});
-
-/** Returns a node of today whose cluster that release has made. */
-async function upgradedFrom(t, release) {
-    const cluster = Cluster.make(t, { nodes: 1, edges: 0, providerUrl: NO_PROVIDER, bin: oldPrograms(release) });
-    const clock = new Clock(cluster);
-    const restart = async () => {
-        await cluster.endNode(1);
-        await cluster.startNode(1);
-    };
-    await cluster.init();
-    await cluster.startAll();
-    await cluster.ctl('org', 'create', '--name', 'acme');
-    cluster.bin = undefined;
-    await restart();
-    return { cluster, clock, restart };
-}
-
-test('status notes a level that is not raised 30 days after the upgrade, whatever restarts', async (t) => {
-    const { cluster, clock, restart } = await upgradedFrom(t, 'db718756');
-    const upgradedMs = clock.now();
-    clock.set(upgradedMs + 29 * DAY_MS);
-    await restart();
-    assert.equal(await lineOf(cluster, 'old_level'), undefined);
-    clock.set(upgradedMs + 31 * DAY_MS);
-    const { severity, text } = await lineOf(cluster, 'old_level');
-    assert.equal(severity, 'notice');
-    assert.match(text, /still 17, more than 30 days after the upgrade/);
-    assert.equal((await cluster.ctl('cluster', 'upgrade')).level, NEW_LEVEL);
-    assert.equal(await lineOf(cluster, 'old_level'), undefined);
-});
-
-test('status says at once that level 15 cannot replace a lost token, and advises no reset there', async (t) => {
-    const { cluster } = await upgradedFrom(t, '11b6b659');
-    assert.match((await lineOf(cluster, 'old_level')).text, /still 15, at which a lost operator token cannot be replaced/);
-    await cluster.ctl('token', 'rotate', '--out', `${cluster.dir}/new.token`);
-    assert.doesNotMatch((await lineOf(cluster, 'stale_token')).advice, /token reset/);
-    await cluster.ctl('cluster', 'upgrade', '--token-file', `${cluster.dir}/new.token`);
-    assert.equal(await lineOf(cluster, 'old_level'), undefined);
-    assert.match((await lineOf(cluster, 'stale_token')).advice, /'holdfastctl token reset'/);
-    await cluster.ctl('token', 'reset');
-    assert.equal((await cluster.ctl('whoami')).operator, true);
 });

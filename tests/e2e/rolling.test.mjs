@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The programs of the last release are replaced by today's, one at a time, while clients keep calling:
-// nobody is refused, nothing is lost. The tests share one cluster and build on each other. Those that skip
-// releases begin anew.
+// nobody is refused, nothing is lost. The tests share one cluster and build on each other.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { LAST_RELEASE, releasesWithLevel } from '../released/releases.mjs';
+import { LAST_RELEASE } from '../released/releases.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
 import { program } from './lib/place.mjs';
@@ -23,24 +22,18 @@ const NODES = [1, 2, 3];
 const NEW = join(program('holdfast-ledger'), '..');
 
 const running = new Map(); // node -> the folder of its program
-let OLD, cluster, oldLevel; // the release's programs, its cluster, and its level
+const OLD = oldPrograms(LAST_RELEASE.commit), oldLevel = LAST_RELEASE.level;
+const cluster = await Cluster.start({ after }, {
+    nodes: 3, edges: 2, bin: OLD, mockArgs: ['--latency-ms', '3'],
+    initArgs: ['--web-port', '0'], // an invitation needs the dashboard's address
+    launch: (n) => ({ instead: join(running.get(n) ?? OLD, 'holdfast-ledger') }),
+});
+await importPrices(cluster, PRICES);
+cluster.bin = NEW;
+
 /** The cluster as seen with holdfastctl and holdfast-replay of that folder. */
 const seenWith = (bin) => Object.assign(Object.create(cluster), { bin });
 const status = () => cluster.ctl('cluster', 'status');
-
-async function beginWith(t, release, initArgs = []) {
-    await cluster?.stop();
-    running.clear();
-    OLD = oldPrograms(release);
-    cluster = await Cluster.start(t, {
-        nodes: 3, edges: 2, bin: OLD, initArgs, mockArgs: ['--latency-ms', '3'],
-        launch: (n) => ({ instead: join(running.get(n) ?? OLD, 'holdfast-ledger') }),
-    });
-    await importPrices(cluster, PRICES);
-    cluster.bin = NEW;
-    oldLevel = (await status()).level;
-}
-await beginWith({ after }, LAST_RELEASE.commit, ['--web-port', '0']); // an invitation needs the dashboard's address
 
 let drained = null; // an edge that gets no new calls
 const balancer = { size: { edges: 2 }, edgeUrl: (n) => cluster.edgeUrl(n === drained ? 3 - n : n) };
@@ -121,21 +114,18 @@ const WRITES = [
     'channel put --kind webhook --label hook --to https://127.0.0.1:9/hook', 'channel test --channel hook', // no courier runs
     'channel put --kind slack --label gone --to https://127.0.0.1:9/gone', 'channel delete --channel gone',
     'token create --label kept', 'token create --label gone', 'token revoke --token gone',
+    'org set --credit-line 5 --time-zone Europe/Amsterdam', 'settings set --title Title', 'key set --key k --team kept',
+    'member invite --email ann@example.com --mail no', 'member invite --email bo@example.com --mail no', 'invite revoke --invite bo@example.com',
+    'budget put --scope member --subject * --limit 1 --label each', 'budget delete --budget each', 'plan assign --name basic --days 9',
+    'channel delete --channel hook', // without a courier it is a fault
 ];
 const SPAN = `--since ${new Date(Date.now() - 864e5).toISOString().slice(0, 10)} --until ${new Date(Date.now() + 2 * 864e5).toISOString().slice(0, 10)}`;
 const READS = [
     'org show', 'team list', 'key list', 'budget list', 'budget show --budget all', 'limit list', 'customer list', 'guardrail list',
     'guardrail show --name strict', 'guardrail bindings', 'prompt list', 'hold list', 'alert list', 'channel list', 'outbox list',
     'token list', 'audit', 'gaps', `usage ${SPAN} --by key --and model`, `usage ${SPAN} --step day`, `calls ${SPAN}`, `facts ${SPAN}`,
+    'settings show', 'member list', 'invite list --all', 'billing show', 'payment list', 'plan list', 'batch list',
 ];
-/** What a cluster at level 1 lacks. */
-const LATER_WRITES = [
-    'org set --credit-line 5 --time-zone Europe/Amsterdam', 'settings set --title Title', 'key set --key k --team kept',
-    'member invite --email ann@example.com --mail no', 'member invite --email bo@example.com --mail no', 'invite revoke --invite bo@example.com',
-    'budget put --scope member --subject * --limit 1 --label each', 'budget delete --budget each', 'plan assign --name basic --days 9',
-    'channel delete --channel hook', // without a courier it is a fault, from level 4 on
-];
-const LATER_READS = ['settings show', 'member list', 'invite list --all', 'billing show', 'payment list', 'plan list', 'batch list'];
 
 /** Every noun of holdfastctl, and holdfast-hold, of one folder. Both versions of holdfastctl must then read the same. */
 async function administer(bin, name) {
@@ -149,8 +139,7 @@ async function administer(bin, name) {
         const listed = await tenant.ctl('calls', ...SPAN.split(' '));
         return listed.calls.length === 1 && listed;
     });
-    const later = (list) => (oldLevel > 1 ? list : []);
-    for (const words of [...WRITES, ...later(LATER_WRITES), `adjust --hold ${call.hold} --amount 0.05`]) {
+    for (const words of [...WRITES, `adjust --hold ${call.hold} --amount 0.05`]) {
         await tenant.ctl(...words.split(' '));
     }
     await importPrices(tools, { ...PRICES, [name]: PRICES.small });
@@ -161,7 +150,7 @@ async function administer(bin, name) {
     await until('the adjustment in the usage store', async () =>
         JSON.stringify(await tenant.ctl('usage', ...SPAN.split(' '))).includes('200000000'));
 
-    for (const words of [...[...READS, ...later(LATER_READS)].map((one) => `${one} --org ${tenant.org}`), 'price list', `price show ${name}`, 'service list', 'whoami']) {
+    for (const words of [...READS.map((one) => `${one} --org ${tenant.org}`), 'price list', `price show ${name}`, 'service list', 'whoami']) {
         const [old, today] = await Promise.all([OLD, NEW].map((one) => seenWith(one).ctl(...words.split(' '))));
         assert.deepEqual(differences(old, today), [], words);
     }
@@ -205,7 +194,10 @@ async function levelWaitsForOldNodes() {
 /** Today's programs may have no higher level than the last release. Then nothing changes. */
 async function raiseLevel() {
     assert.equal((await status()).level, oldLevel);
+    const reminders = async () => (await cluster.ctl('status')).attention.filter(({ kind }) => kind === 'old_level').map(({ severity }) => severity);
+    assert.deepEqual(await reminders(), NEW_LEVEL > oldLevel ? ['notice'] : []);
     assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, NEW_LEVEL > oldLevel);
+    assert.deepEqual(await reminders(), []);
     const { level, members } = await status();
     assert.deepEqual([level, ...members.map((member) => member.level_known)], Array(4).fill(NEW_LEVEL));
     assert.equal((await cluster.ctl('cluster', 'upgrade', '--level', String(oldLevel))).changed, false); // never lowered
@@ -266,15 +258,8 @@ test('F43_leadership_goes_where_it_is_sent', async (t) => {
     assert.notEqual(noToken.status, 0);
 });
 
-/** The state has format 3 from level 18 on. A release that reads this format refuses the level instead. */
-function newerStateError() {
-    if (oldLevel < 18) {
-        return /state was written by a newer version \(format 3;.*run a newer version/;
-    }
-    return new RegExp(`written by a newer version \\(level ${NEW_LEVEL}; this version knows level ${oldLevel}\\).*run a newer version`);
-}
-
-async function oldNodeRefuses(cause = newerStateError()) {
+async function oldNodeRefuses() {
+    const cause = new RegExp(`written by a newer version \\(level ${NEW_LEVEL}; this version knows level ${oldLevel}\\).*run a newer version`);
     await cluster.endNode(2);
     const old = await run(join(OLD, 'holdfast-ledger'), ['--config', join(cluster.dir, 'node-2.conf')], { check: false });
     assert.equal(old.status, 3, old.stdout + old.stderr);
@@ -286,55 +271,6 @@ async function oldNodeRefuses(cause = newerStateError()) {
 test('F43_an_older_program_goes_on_unless_a_newer_one_has_raised_the_level', (t) => (NEW_LEVEL > oldLevel
     ? oldNodeRefuses()
     : underLoad(t, 'gone-back', (load) => restartNode(load, 2, OLD))));
-
-async function upgradeUnderLoad(t) {
-    await underLoad(t, 'upgraded', async (load) => {
-        await restartEdge(load, 1, NEW); // edge 2 stays old
-        await restartNode(load, 1, NEW);
-        await lead(load, 1);
-        await levelWaitsForOldNodes();
-        for (const [n, bin] of [[1, OLD], [1, NEW], [2, NEW], [3, NEW]]) {
-            await restartNode(load, n, bin);
-        }
-        await raiseLevel();
-    });
-}
-
-for (const { commit: release } of releasesWithLevel(8).slice(0, -1)) {
-    test(`F43_an_upgrade_from_${release}_skips_the_releases_between`, async (t) => {
-        await beginWith(t, release, ['--web-port', '0']);
-        await cluster.ctl('plan', 'create', '--name', 'basic', '--fee-ppm', '900');
-        await administer(NEW, 'new-tools');
-        await upgradeUnderLoad(t);
-        await administer(OLD, 'old-tools');
-        await oldNodeRefuses();
-    });
-}
-
-test('F43_an_upgrade_from_dafd1f6_skips_the_releases_between', async (t) => {
-    await beginWith(t, 'dafd1f6', ['--web-port', '0']);
-    await cluster.ctl('plan', 'create', '--name', 'basic', '--fee-ppm', '900');
-    const tenant = await administer(NEW, 'new-tools');
-    const provisional = () => tenant.tryCtl('org', 'set', '--provisional-prices', 'yes');
-    assert.match((await provisional()).json.error.message, /feature level 8/);
-    await upgradeUnderLoad(t);
-    assert.equal((await provisional()).status, 0);
-    await administer(OLD, 'old-tools');
-    await oldNodeRefuses();
-});
-
-test('F43_an_upgrade_from_de8a761_skips_the_releases_between', async (t) => {
-    await beginWith(t, 'de8a761');
-    const tenant = await administer(NEW, 'new-tools');
-    const credit = () => tenant.tryCtl('org', 'set', '--credit-line', 'unlimited');
-    assert.match((await credit()).json.error.message, /this needs feature level 4/);
-    await upgradeUnderLoad(t);
-    assert.equal((await credit()).status, 0);
-    await administer(OLD, 'old-tools');
-    // The channels without a courier did not stop the upgrade. At the new level they are a fault.
-    assert.match((await cluster.tryCtl('status', '--strict')).json.unwell, /nothing delivers alerts/);
-    await oldNodeRefuses(/state: Operation not supported/); // This release has no text for a newer format.
-});
 
 // In the programs of tests/level, the next one brings `cluster transfer`.
 test('F43_a_command_of_the_next_level_waits_for_that_level', async (t) => {

@@ -476,6 +476,14 @@ static void send_rpc(struct sim_world *w, struct sim_rpc *rpc)
     }
 }
 
+/* Returns the version of a direct client, of the previous release or of this one. */
+static uint16_t any_version(struct sim_world *w)
+{
+    static const uint16_t versions[] = {PROTO_ENVELOPE_VERSION, PROTO_LEVEL_FLOOR,
+                                        PROTO_LEVEL_LATEST};
+    return versions[sim_below(&w->random, sizeof versions / sizeof *versions)];
+}
+
 static struct sim_rpc *make_rpc(struct sim_world *w, const struct sim_caller *k, bool stale,
                                 unsigned n)
 {
@@ -485,7 +493,7 @@ static struct sim_rpc *make_rpc(struct sim_world *w, const struct sim_caller *k,
                             .attempt = k->attempt,
                             .n = n,
                             .stale = stale,
-                            .version = (uint16_t)(1 + sim_below(&w->random, PROTO_LEVEL_LATEST)),
+                            .version = any_version(w),
                             .acked = w->acked};
     return rpc;
 }

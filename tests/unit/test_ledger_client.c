@@ -27,13 +27,14 @@ enum {
     SILENT = 100,
     GARBAGE = 101,
     BUSY = 102,
-    ANY = 103, /* as the leader: another unknown node each time */
+    ANY = 103,         /* as the leader: another unknown node each time */
+    BELOW_FLOOR = 104, /* done, by a node whose feature level is too low */
     WAIT_MS = 10000
 };
 
 /* What a node answers: one step per request. The last step repeats. */
 struct step {
-    unsigned status; /* enum proto_reply_status, SILENT, GARBAGE, BUSY */
+    unsigned status; /* enum proto_reply_status, SILENT, GARBAGE, BUSY, BELOW_FLOOR */
     uint32_t leader;
 };
 
@@ -100,14 +101,18 @@ static void answer(struct fake *f, struct net_conn *conn, uint32_t tag, const st
     bool busy = step->status == BUSY; /* without saying for how long */
     const uint32_t leader = step->leader == ANY ? 100 + atomic_load(&f->requests) : step->leader;
     const char *address = told[step->leader < SCRIPT_MAX ? step->leader : 0];
-    const struct proto_reply_head head = {.version = PROTO_ENVELOPE_VERSION,
-                                          .status =
-                                              (uint8_t)(busy ? PROTO_REPLY_busy : step->status),
-                                          .leader = leader,
-                                          .leader_address = proto_str_of(address),
-                                          .retry_ms = busy ? 0 : 5};
+    struct proto_reply_head head = {.version = PROTO_LEVEL_FLOOR,
+                                    .status = (uint8_t)(busy ? PROTO_REPLY_busy : step->status),
+                                    .leader = leader,
+                                    .leader_address = proto_str_of(address),
+                                    .retry_ms = busy ? 0 : 5,
+                                    .level = PROTO_LEVEL_FLOOR};
+    if (step->status == BELOW_FLOOR) {
+        head.status = PROTO_REPLY_done;
+        head.level--;
+    }
     CHECK(proto_result_put(&result, &ok));
-    uint32_t items = step->status == PROTO_REPLY_done ? n : 0;
+    uint32_t items = head.status == PROTO_REPLY_done ? n : 0;
     if (kind == PROTO_REQUEST_STATUS) {
         struct proto_node_status status = {.id = f->id, .leader = step->leader};
         for (unsigned i = 1; i < SCRIPT_MAX; i++)
@@ -187,7 +192,6 @@ static void node_stop(struct fake *f)
 /* Of the worlds made from now on: */
 static unsigned attempt_ms = WAIT_MS;
 static unsigned configured = NODES; /* so many nodes are in the client's configuration */
-static unsigned members_ms;
 
 /* Runs the client's loop for one turn of a wait for some condition. It fails once the turns add up to
  * WAIT_MS. */
@@ -206,7 +210,6 @@ static struct world *world_new(const struct step *one, unsigned n_one, const str
 {
     struct world *w = calloc(1, sizeof *w);
     struct ledger_client_config config = {.n_nodes = configured,
-                                          .members_ms = members_ms,
                                           .request_timeout_ms = attempt_ms,
                                           .in_flight = 2,
                                           .ca_file = ca,
@@ -300,6 +303,27 @@ static void F43_leader_hint_is_followed(void **state)
     world_free(w);
 }
 
+/* Such a leader belongs to the previous release. Its answers would lack this release's rules. */
+static void F118_an_answer_from_below_the_floor_is_not_believed(void **state)
+{
+    (void)state;
+    const struct step old = {BELOW_FLOOR, 1};
+    struct world *w = world_new(&old, 1, &old, 1);
+    struct outcome o;
+    submit(w, &o, 300, false);
+    assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
+    assert_int_equal(o.outcome, LEDGER_UNKNOWN);
+    assert_non_null(strstr(o.detail, "upgrade all nodes"));
+    world_free(w);
+
+    const struct step raised[] = {{BELOW_FLOOR, 1}, {PROTO_REPLY_done, 1}};
+    w = world_new(raised, 2, raised, 2);
+    submit(w, &o, WAIT_MS, false);
+    assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
+    assert_int_equal(o.outcome, LEDGER_ANSWERED);
+    world_free(w);
+}
+
 static void tell(unsigned node, const char *address)
 {
     (void)snprintf(told[node], sizeof told[node], "%s", address);
@@ -321,35 +345,6 @@ static void F43_a_leader_that_is_not_configured_is_learned(void **state)
     world_free(w);
     tell(2, "");
     configured = NODES;
-}
-
-/* Nobody names node 2 while node 1 leads. Then node 1 is gone for good. */
-static void F43_members_are_learned_before_they_are_needed(void **state)
-{
-    (void)state;
-    const struct step done = {PROTO_REPLY_done, 0};
-    configured = 1;
-    members_ms = 20;
-    struct world *w = world_new(&done, 1, &done, 1);
-    struct outcome o;
-    const struct ledger_node *nodes;
-    unsigned waited_ms = 0;
-    tell(2, w->node[1].address);
-    submit(w, &o, WAIT_MS, false);
-    assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
-    assert_int_equal(o.node, 1);
-    while (ledger_client_nodes(w->client, &nodes) < NODES)
-        turn(w, &waited_ms);
-    node_stop(&w->node[0]);
-    submit(w, &o, WAIT_MS, false);
-    assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
-    assert_int_equal(o.outcome, LEDGER_ANSWERED);
-    assert_int_equal(o.node, 2);
-    node_start(&w->node[0]);
-    world_free(w);
-    tell(2, "");
-    configured = NODES;
-    members_ms = 0;
 }
 
 /* Node 1 names a new leader each time, where nobody listens, and node 2 at a wrong address. */
@@ -675,8 +670,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F43_leader_hint_is_followed),
+        cmocka_unit_test(F118_an_answer_from_below_the_floor_is_not_believed),
         cmocka_unit_test(F43_a_leader_that_is_not_configured_is_learned),
-        cmocka_unit_test(F43_members_are_learned_before_they_are_needed),
         cmocka_unit_test(F43_a_wrong_hint_takes_no_configured_node_away),
         cmocka_unit_test(F6_unknown_outcome_is_retried_with_the_same_id),
         cmocka_unit_test(F6_silence_until_the_deadline_is_unknown_not_refused),

@@ -7,6 +7,7 @@
 #include "core_rig.h"
 #undef log_entry
 #include "ledger/node/consensus.h"
+#include "ledger/node/floor.h"
 #include "ledger/node/node.h"
 #include "ledger/node/propose.h"
 #include "ledger/node/trim.h"
@@ -32,6 +33,7 @@ struct one {
     uint64_t appended_first, appended_last; /* the last write, until it is persisted; 0: none */
     uint64_t sequence;
     uint32_t flags;     /* of the peers' notices */
+    uint64_t old_peer;  /* It knows only the level below the floor; 0: no peer does. */
     uint64_t last_peer; /* nodes 2 to last_peer answer */
     int64_t ahead_us;   /* the peers' clocks minus ours */
     unsigned learned;   /* how often the node told its process where a node is */
@@ -274,13 +276,14 @@ static void hear(uint64_t peer, const struct raft_message *m, unsigned kind,
     uint8_t bytes[1024];
     struct core_position at;
     core_machine_position(one.node.machine, &at);
+    const uint32_t level = peer == one.old_peer ? PROTO_LEVEL_FLOOR - 1 : PROTO_LEVEL_FLOOR;
     const struct message_head head = {.cluster = one.config.cluster.uuid,
                                       .from = peer,
                                       .to = SELF,
                                       .incarnation = 1,
                                       .sequence = ++one.sequence,
                                       .clock_us = one.now.wall_us + one.ahead_us,
-                                      .notice = {.level = 1,
+                                      .notice = {.level = level,
                                                  .flags = one.flags,
                                                  .applied = at.index,
                                                  .index = at.index,
@@ -707,6 +710,78 @@ static void F20_only_the_leader_passes_on_the_heartbeat_of_a_courier(void **stat
     close_node();
 }
 
+/* ---- the floor. The node's state has level 1. ---- */
+
+/* Runs the loop with the floor for so long. */
+static void keep_floor(struct floor *f, uint64_t ms)
+{
+    for (const uint64_t end = one.now.mono_ms + ms; one.now.mono_ms < end; pass(10)) {
+        answer(NULL);
+        turn();
+        floor_turn(f, &one.node);
+    }
+}
+
+static void F118_a_leader_raises_the_level_once_a_silent_node_counts_as_down(void **state)
+{
+    (void)state;
+    struct floor f = {0};
+    open_node(PEER);
+    lead();
+    keep_floor(&f, VIEW_SILENT_MS / 2);
+    assert_int_equal(core_machine_level(one.node.machine), PROTO_LEVEL_FIRST);
+    keep_floor(&f, VIEW_SILENT_MS);
+    assert_int_equal(core_machine_level(one.node.machine), PROTO_LEVEL_FLOOR);
+    close_node();
+}
+
+static void F118_a_leader_yields_to_a_node_that_does_not_know_the_floor(void **state)
+{
+    (void)state;
+    struct floor f = {0};
+    open_node(PEER + 1);
+    one.old_peer = PEER + 1;
+    lead();
+    keep_floor(&f, 300);
+    assert_int_equal(pump_transferee(one.node.pump), one.old_peer);
+    keep_floor(&f, 3 * VIEW_SILENT_MS);
+    assert_int_equal(core_machine_level(one.node.machine), PROTO_LEVEL_FIRST);
+    close_node();
+}
+
+/* Returns whether the node asks for votes within ten seconds, while node 2 leads and raises nothing. */
+static bool follower_campaigns(uint64_t old_peer)
+{
+    struct floor f = {0};
+    struct core_position at;
+    open_node(PEER);
+    one.old_peer = old_peer;
+    core_machine_position(one.node.machine, &at);
+    const struct raft_message heartbeat = {.type = RAFT_APPEND_ENTRIES,
+                                           .append_entries = {.term = at.term + 1,
+                                                              .prev_log_index = at.index,
+                                                              .prev_log_term = at.term,
+                                                              .leader_commit = at.index}};
+    bool campaigns = false;
+    for (unsigned i = 0; i < 100 && !campaigns; i++) {
+        one.n_sent = 0;
+        hear(PEER, &heartbeat, heartbeat.type, NULL);
+        turn();
+        floor_turn(&f, &one.node);
+        campaigns = sent_of(RAFT_REQUEST_VOTE) > 0;
+        pass(100);
+    }
+    close_node();
+    return campaigns;
+}
+
+static void F118_a_follower_takes_over_only_from_a_leader_that_knows_the_floor(void **state)
+{
+    (void)state;
+    assert_true(follower_campaigns(0));
+    assert_false(follower_campaigns(PEER));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -724,6 +799,9 @@ int main(void)
         cmocka_unit_test(F7_a_leader_whose_clock_is_out_waits_with_holds_that_are_due),
         cmocka_unit_test(F64_two_nodes_alone_whose_clocks_are_far_apart_decide_nothing),
         cmocka_unit_test(F7_a_leader_whose_clock_is_out_waits_for_an_heir_with_the_whole_log),
+        cmocka_unit_test(F118_a_leader_raises_the_level_once_a_silent_node_counts_as_down),
+        cmocka_unit_test(F118_a_leader_yields_to_a_node_that_does_not_know_the_floor),
+        cmocka_unit_test(F118_a_follower_takes_over_only_from_a_leader_that_knows_the_floor),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
