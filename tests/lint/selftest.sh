@@ -96,6 +96,23 @@ fresh
 plant tools/thing '#!/bin/sh' 'true'
 fails spdx.sh 'tools/thing:1:'
 
+floor() { # floor VERSION LEVEL: a tree with that floor, whose last release is 0.2.0 with level 2
+    fresh
+    plant proto/level.h '    PROTO_LEVEL_OLD = 2,' '    PROTO_LEVEL_NEW = 3,' "    PROTO_LEVEL_FLOOR = $2," \
+        "#define PROTO_FLOOR_VERSION \"$1\""
+    plant tests/released/releases.txt 'abcdef1 0.2.0 2'
+    plant ledger/core/rule.c 'if (level < PROTO_LEVEL_OLD)'
+    plant edge/a.c '/* PROTO_LEVEL_OLD */ if (ledger_client_level(c) >= PROTO_LEVEL_NEW)'
+}
+floor 0.2.0 2
+"$here/levels.sh" "$tree" || { echo 'selftest: levels.sh fails a clean tree' && failures=$((failures + 1)); }
+plant edge/b.c '' 'if (level < PROTO_LEVEL_OLD)'
+fails levels.sh 'edge/b.c:2: PROTO_LEVEL_OLD'
+plant tools/c.c 'if (ledger_client_level(c) >= 2)'
+fails levels.sh 'tools/c.c:1: ledger_client_level(c) >= 2'
+floor 0.1.0 1
+fails levels.sh "the last release is '0.2.0 2'"
+
 # The symbol lint reads a library: build one that reads the clock, and one that does not.
 cc=${CC:-cc}
 build() { # build NAME C-TEXT: a static library of one object
