@@ -32,10 +32,6 @@ string(REPLACE "%" "%%" in_unit "${prefix}")
 foreach(unit holdfast-ledger.service holdfast-edge.service holdfast-prices.service holdfast-prices.timer
              holdfast-certs.service holdfast-certs.timer holdfast-daily.service holdfast-daily.timer)
     file(READ "${packaging}/${unit}" text)
-    # The .deb replaces the units with the programs, and reloads systemd, so it needs no shell.
-    if(prefix STREQUAL "/usr")
-        string(REGEX REPLACE "#[^\n]*\nExecStart=/bin/sh -c '[^']*' " "ExecStart=" text "${text}")
-    endif()
     if(prefix MATCHES " ")
         string(REGEX REPLACE "(/usr/local/bin/[a-z-]+)" "\"\\1\"" text "${text}")
     endif()

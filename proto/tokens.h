@@ -16,7 +16,7 @@ enum { PROTO_GUESS_PARTS = 4 };
 
 /* Holds the token estimates for one call, from the `reserve` command that holds money for the call.
  * `likely` is the expected count, and `most` is the upper bound. `least`, `cached` and `cacheable`
- * are set only from the feature level (protocol version) PROTO_LEVEL_TOKENS on. */
+ * are set only from the feature level PROTO_LEVEL_TOKENS on. */
 struct proto_tokens {
     uint32_t likely, most;
     /* `least` is the part of `likely` that the call is certain to use. As a special case, 0 means

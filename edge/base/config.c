@@ -184,8 +184,8 @@ static int read_foreign_keys(struct base_conf *conf, struct edge_config *c, char
     return rc;
 }
 
-/* Reads providers.key for an edge that serves no shared providers. A variable names the file,
- * because an older edge would reject a new key in edge.conf. The edge also works without the file. */
+/* Reads providers.key for an edge that serves no shared providers. A variable names the file. The
+ * edge also works without the file. */
 static bool read_secret_alone(struct vault *secret)
 {
     char why[VAULT_ERROR], warning[2 * VAULT_ERROR];

@@ -56,7 +56,7 @@ static size_t put_facts(const struct batch_id *id, uint8_t out[FACTS_MAX])
 #undef X
     char *end = stpcpy(stpcpy((char *)p, id->terms.model) + 1, id->terms.customer);
     const bool long_cache = id->terms.cache != BATCH_CACHE_SHORT;
-    if (id->upload != 0 || long_cache) { /* behind a NUL, where an edge of level 7 stops reading */
+    if (id->upload != 0 || long_cache) { /* behind a NUL; older ids end there */
         base_put_le((uint8_t *)end + 1, id->upload, sizeof id->upload);
         end += 1 + sizeof id->upload;
     }

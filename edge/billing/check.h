@@ -35,7 +35,7 @@ struct billing_check {
 
 struct billing;
 
-/* Reads the next page if that is due. The cluster must have PROTO_LEVEL_STRIPE. */
+/* Reads the next page if that is due. */
 void billing_check_tick(struct billing *b);
 
 #endif

@@ -127,7 +127,6 @@ static inline struct edge_try exchange_try(const struct edge_exchange *x)
         .billed = ctx->billed,
         .caller = x->request.caller,
         .org = base_get_le(x->room.org.b + sizeof(uint64_t), sizeof(uint64_t)),
-        .level = ledger_client_level(ctx->ledger),
         .strict_ceiling = x->strict_ceiling,
         .now_ms = uv_now(ctx->loop),
     };

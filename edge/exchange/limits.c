@@ -86,7 +86,7 @@ void exchange_note_limits(struct edge_exchange *x, const struct ledger_answer *a
     const struct proto_tokens tokens = tokens_of(x);
     name_calls(x, &of);
     if (limited)
-        edge_refusals_note(refusals, &of, tokens, r, a->index, now_ms);
+        edge_refusals_note(refusals, &of, r, a->index, now_ms);
     else
         edge_refusals_end(refusals, &of, tokens, has_room(r, tokens.likely), now_ms);
 }

@@ -146,7 +146,7 @@ int handover_ask(struct handover_successor *s, const char *identity, char error[
     if (s->name_is_taken)
         return leave_to_sighup("another program has taken the name of the running edge's socket");
     if (s->channel < 0)
-        return leave_to_sighup("the running edge is older than 0.24.0, or has a wrapper");
+        return leave_to_sighup("the running edge has a wrapper");
     (void)handover_send(s->channel, HANDOVER_ASK, identity, -1); /* A refusal may wait already. */
     while (handover_receive(s->channel, &m)) {
         if (m.fd >= 0 && m.kind != HANDOVER_LISTENER && m.kind != HANDOVER_OLD)

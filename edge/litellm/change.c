@@ -212,8 +212,7 @@ void litellm_put_limit(struct litellm_job *j)
     struct proto_limit_put put = {.rpm = count_of(j, LITELLM_rpm_limit),
                                   .tpm = count_of(j, LITELLM_tpm_limit),
                                   .parallel = count_of(j, LITELLM_max_parallel_requests)};
-    const bool changes =
-        admin_litellm_limit(&j->it.row, ledger_client_level(j->call->port->ledger), &put);
+    const bool changes = admin_litellm_limit(&j->it.row, &put);
     if (put.rpm != 0 || put.tpm != 0 || put.parallel != 0)
         *LITELLM_COMMAND(j, limit_put) = put;
     else

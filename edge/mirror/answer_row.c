@@ -47,7 +47,7 @@ const struct edge_price *edge_answer_row(const struct edge_prices *prices,
     if (*told == '\0' || strcmp(told, sent) == 0 || is_release_of(sent, told))
         return NULL;
     if (route->factor_ppm != 0 || !edge_provider_sends_bill(route->provider) ||
-        !prices_go_by_model(prices, route))
+        route->price_model[0] != '\0')
         return NULL;
     const struct edge_price *other = told_row(prices, route->provider, told);
     const struct edge_price *row = other != NULL ? edge_prices_of(prices, route, model) : NULL;

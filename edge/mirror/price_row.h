@@ -7,8 +7,8 @@
 #include "edge/mirror/prices.h"
 #include "proto/prices/choice.h"
 
-/* Each `row` in the result is a struct edge_price. `level` is the ledger's feature level. */
-struct prices_choice edge_prices_choose(const struct edge_prices *prices, uint32_t level,
+/* Each `row` in the result is a struct edge_price. */
+struct prices_choice edge_prices_choose(const struct edge_prices *prices,
                                         const struct edge_route *route, const char *model);
 
 #endif

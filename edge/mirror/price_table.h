@@ -13,7 +13,7 @@ struct price_table {
     uint32_t slots; /* a power of two, at least twice n */
     struct edge_price *price;
     uint32_t *slot; /* index in price + 1; 0: free */
-    bool *by_hand;  /* for each price; NULL: the ledger cannot tell which were set by hand */
+    bool *by_hand;  /* for each price, whether it was set by hand */
 };
 
 struct price_table *price_table_new(uint32_t version); /* NULL: no memory */

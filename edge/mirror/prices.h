@@ -56,8 +56,8 @@ const struct edge_price *edge_prices_find(const struct edge_prices *prices, cons
  * the row of PROVIDER/MODEL, else of the model's own name. NULL: there is none. */
 const struct edge_price *edge_prices_named(const struct edge_prices *prices,
                                            const struct edge_route *route, const char *model);
-/* The row that prices it. From PROTO_LEVEL_PRICING on, a route without price_model tries the rows of
- * its upstream_model before those. NULL: it has no price. */
+/* The row that prices it. A route without price_model tries the rows of its upstream_model before
+ * those. NULL: it has no price. */
 const struct edge_price *edge_prices_row(const struct edge_prices *prices,
                                          const struct edge_route *route, const char *model);
 /* Returns whether that row is the vendor's or the base model's, of a model at OpenRouter. It bounds

@@ -55,8 +55,7 @@ bool edge_refusals_any(const struct edge_refusals *r, uint64_t now_ms)
 }
 
 void edge_refusals_note(struct edge_refusals *r, const struct proto_hash *of,
-                        struct proto_tokens tokens, const struct proto_result *result,
-                        uint64_t index, uint64_t now_ms)
+                        const struct proto_result *result, uint64_t index, uint64_t now_ms)
 {
     if (result->shape != PROTO_SHAPE_limited || result->code == PROTO_LIMIT_PARALLEL)
         return;
@@ -67,8 +66,7 @@ void edge_refusals_note(struct edge_refusals *r, const struct proto_hash *of,
     pthread_mutex_lock(&r->lock);
     struct entry *e = entry_of(r, of);
     *e = (struct entry){.of = *of,
-                        /* Below PROTO_LEVEL_TOKENS only the count tells it. */
-                        .strict = l->strict || (tokens.least == 0 && l->needed != tokens.likely),
+                        .strict = l->strict,
                         .at_ms = now_ms,
                         .ask_ms = now_ms + wait_ms,
                         .refusal = {.result = *result, .index = index}};

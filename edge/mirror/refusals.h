@@ -31,8 +31,7 @@ bool edge_refusals_any(const struct edge_refusals *r, uint64_t now_ms);
 /* of: names the calls that would be refused, too, unless they need fewer tokens. Other results are
  * not remembered, nor are refusals for calls at once: these may end at any moment. */
 void edge_refusals_note(struct edge_refusals *r, const struct proto_hash *of,
-                        struct proto_tokens tokens, const struct proto_result *result,
-                        uint64_t index, uint64_t now_ms);
+                        const struct proto_result *result, uint64_t index, uint64_t now_ms);
 /* False: this call must ask the ledger, and tell the outcome. */
 bool edge_refusals_find(struct edge_refusals *r, const struct proto_hash *of,
                         struct proto_tokens tokens, uint64_t now_ms, struct edge_refusal *out);

@@ -10,8 +10,8 @@
 /* Returns the input and output that the call is likely to need. The ledger corrects that figure
  * when the call has ended. */
 uint32_t edge_tokens_likely(const struct edge_try *t);
-/* Returns what a reserve says about its tokens at the level in force. `raised` tells whether one of
- * the call's models has a raised output bound. */
+/* Returns what a reserve says about its tokens. `raised` tells whether one of the call's models
+ * has a raised output bound. */
 struct proto_tokens edge_tokens(const struct edge_try *t, bool raised);
 
 #endif

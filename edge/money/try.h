@@ -66,7 +66,6 @@ struct edge_try {
     struct edge_billed *billed;
     uint64_t caller;     /* The key with its root and children, as edge_request.caller. */
     uint64_t org;        /* It stands for the org. 0: the key is new to this worker. */
-    uint32_t level;      /* The ledger's feature level. */
     bool strict_ceiling; /* The org has chosen that ceiling. */
     uint64_t now_ms;
 };

@@ -50,7 +50,7 @@ static bool read_row(struct provider_job *j, const struct ledger_answer *a,
                      struct proto_providers_row *row)
 {
     j->call->takes_refusals = false;
-    if (edge_shared_row(j->call->port->ledger, a, row))
+    if (edge_shared_row(a, row))
         return true;
     if (a->answer->code == PROTO_NOT_FOUND)
         return provider_job_fail(j, 404, proto_code_name(PROTO_NOT_FOUND),

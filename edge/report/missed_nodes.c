@@ -12,9 +12,6 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-/* A node that knows no such level would drop the line of the kind `unreachable_node`. */
-enum { WITNESS_LEVEL_KNOWN = 18 };
-
 static bool hears(const struct survey_node *witness, uint32_t id)
 {
     for (unsigned i = 0; i < witness->n_others; i++)
@@ -56,8 +53,7 @@ void edge_missed_nodes_take(struct edge_missed_nodes *missed, const struct surve
         if (node->reachable)
             continue;
         const struct survey_node *witness = witness_of(nodes, n, node->id);
-        if (witness == NULL || witness->level_known < WITNESS_LEVEL_KNOWN ||
-            !hears(witness, node->id))
+        if (witness == NULL || !hears(witness, node->id))
             continue;
         struct edge_missed_node *one = &next.of[next.n++];
         one->id = node->id;

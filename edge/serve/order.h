@@ -24,7 +24,7 @@ struct edge_order {
 
 /* `kind` is that of its command, or 0 if it only reads. NULL: no memory; the request is aborted. */
 struct edge_order *edge_order_new(struct edge_context *ctx, struct http_request *req, uint8_t kind);
-/* Reads the key and the other headers, and checks the cluster's feature level. */
+/* Reads the key and the other headers. */
 bool edge_order_read_head(struct edge_order *o);
 bool edge_order_read_body(struct edge_order *o);
 /* Answers a request whose body is above EDGE_ORDER_BODY_MAX. */

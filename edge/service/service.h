@@ -43,14 +43,10 @@ struct edge_service {
      * [people]. The service runs only if the configuration has that section. */
     enum edge_token_id token_id;
     bool on_web; /* The service runs on the worker that has the admin port. */
-    /* The service needs the ledger cluster to have at least this feature level (the version of the
-     * ledger's rules). */
-    unsigned level;
     uint8_t due_query; /* This query lists the work that is due. */
     /* At most this many jobs run at once. Further work waits in the ledger. */
     unsigned jobs_max;
-    /* The driver itself recognises two kinds of trouble: a feature level that is too low, and a
-     * refused token. A service may list further troubles here. */
+    /* The driver itself recognises a refused token. A service may list further troubles here. */
     struct edge_trouble troubles[2];
     const char *trouble_event; /* This event is logged when a trouble begins. */
     /* These are the name and help text of a gauge metric that is 1 while a trouble lasts. */

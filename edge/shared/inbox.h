@@ -54,10 +54,8 @@ void edge_shared_tick(struct edge_shared *s, struct ledger_client *ledger, uint6
 /* Polls once with a client of its own, and blocks for the answer. Call it before the first tick. */
 void edge_shared_fetch(struct edge_shared *s, const struct ledger_client_config *link,
                        unsigned timeout_ms);
-/* Reads an answer to the query `providers`. Below PROTO_LEVEL_PROVIDERS, the row has version 0.
- * Returns false if the ledger has not given a row. */
-bool edge_shared_row(const struct ledger_client *ledger, const struct ledger_answer *a,
-                     struct proto_providers_row *row);
+/* Reads an answer to the query `providers`. Returns false if the ledger has not given a row. */
+bool edge_shared_row(const struct ledger_answer *a, struct proto_providers_row *row);
 
 /* Any thread may call the remaining functions. */
 /* Takes the version that waits. Returns NULL if there is none. */

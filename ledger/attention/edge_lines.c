@@ -147,8 +147,6 @@ void edge_lines_add(struct attention_list *list, const struct reports *reports,
             any_serves = true;
     }
     if (complete && !any_serves)
-        attention_say(list, ATTENTION_no_edge, "", 0,
-                      "Start holdfast-edge, or read its log. An edge before version 0.14.0 does "
-                      "not report, and is not counted.",
+        attention_say(list, ATTENTION_no_edge, "", 0, "Start holdfast-edge, or read its log.",
                       "No edge serves calls.");
 }

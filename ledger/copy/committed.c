@@ -73,7 +73,7 @@ static int find_by_asking(struct search *s, struct committed *out, struct store_
     const uint64_t until_ms = base_mono_ms() + COMMITTED_WAIT_MS;
     for (;;) {
         s->own = ask(s, s->id->node);
-        if (s->own.index_term == 0) /* The node is stopped, or older than 0.13.0. */
+        if (s->own.index_term == 0) /* The node is stopped. */
             return 0;
         if (!s->leader.firm)
             ask_leader(s);

@@ -64,13 +64,13 @@ static void alerts(struct page *p)
     }
 }
 
-/* Only a courier that has asked for them gets the mails of invitations. One that has ended comes
+/* Only a courier gets the mails of invitations. One that has ended comes
  * without address and link, and the courier reports it as dead. Else it would hide the others. */
 static bool invite_item_row(struct page *p, const struct core_outbox_ref *i,
                             const struct core_org *org, const struct core_outbox_item *item)
 {
     const struct core_invite *invite = core_invite_get(p->m, &i->org, item->alert);
-    if (p->q->kind != PROTO_QUERY_outbox || p->q->of == 0 || !invite)
+    if (p->q->kind != PROTO_QUERY_outbox || !invite)
         return true;
     const bool pending = core_invite_state(p->m, &i->org, item->alert) == PROTO_INVITE_pending;
     const struct core_user *maker = core_user_get(p->m, &i->org, invite->user);
@@ -97,7 +97,7 @@ static bool invite_item_row(struct page *p, const struct core_outbox_ref *i,
 static bool notice_item_row(struct page *p, const struct core_outbox_ref *i,
                             const struct core_org *org, const struct core_outbox_item *item)
 {
-    if (p->q->kind != PROTO_QUERY_outbox || p->q->of < 3)
+    if (p->q->kind != PROTO_QUERY_outbox)
         return true;
     const struct core_notice notice = core_notice_of_item(p->m, &i->org, item);
     const bool due = notice.keys || notice.tokens;
@@ -136,34 +136,16 @@ static bool to_channel(struct page *p, const struct core_outbox_item *item,
 }
 
 /* As with an invitation, one that has ended comes without its address. */
-static bool to_owner(struct page *p, const struct core_outbox_item *item, struct proto_item_row *v)
+static void to_owner(struct page *p, const struct core_outbox_item *item, struct proto_item_row *v)
 {
     v->owner = item->channel;
     v->channel_kind = PROTO_CHANNEL_email;
-    if (p->q->kind != PROTO_QUERY_outbox)
-        return true;
-    if (!core_job_of(item)->ends(p->m, &v->org, item))
+    if (p->q->kind == PROTO_QUERY_outbox && !core_job_of(item)->ends(p->m, &v->org, item))
         v->sealed = core_user_address(p->m, &v->org, item->channel);
-    return p->q->of >= 2;
 }
 
-/* An older courier would send a later kind of alert as a test, so that waits for a newer courier. */
-static bool courier_knows(uint32_t of, unsigned kind)
-{
-    if (kind >= PROTO_ALERT_refusal)
-        return of >= 9;
-    if (kind >= PROTO_ALERT_trouble)
-        return of >= 7;
-    if (kind >= PROTO_ALERT_provider_failing)
-        return of >= 6;
-    if (kind >= PROTO_ALERT_maker_left)
-        return of >= 5;
-    return kind != PROTO_ALERT_topup_stuck || of >= 4;
-}
-
-/* Adds what a mail says about leads. Returns false for an older courier, which would tell a lead
- * that the budget is the lead's own. */
-static bool add_lead(struct page *p, const struct core_alert *a, const struct core_budget *b,
+/* Adds what a mail says about leads. */
+static void add_lead(struct page *p, const struct core_alert *a, const struct core_budget *b,
                      struct proto_item_row *v)
 {
     if (core_alert_is_for_lead(p->m, &v->org, a, v->owner))
@@ -171,27 +153,14 @@ static bool add_lead(struct page *p, const struct core_alert *a, const struct co
                                    core_alert_led_team(p->m, &v->org, a), core_str("", 0));
     if (b && a->kind == PROTO_ALERT_own_budget && a->scope == PROTO_SCOPE_member)
         v->lead_may_raise = core_lead_may_raise(p->m, &v->org, b, a->subject);
-    return p->q->kind != PROTO_QUERY_outbox || p->q->of >= 8 || !core_alert_needs_lead(a, v->owner);
 }
 
-/* Adds the role of an admin who gets a refusal. Returns false for an older courier, which would
- * call that admin a lead. */
-static bool add_admin(struct page *p, const struct core_alert *a, struct proto_item_row *v)
+/* Adds the role of an admin who gets a refusal. */
+static void add_admin(struct page *p, const struct core_alert *a, struct proto_item_row *v)
 {
     const struct core_user *u = core_user_get(p->m, &v->org, v->owner);
-    if (!u || !core_alert_is_for_admin(p->m, &v->org, a, v->owner))
-        return true;
-    v->role = u->role;
-    return p->q->kind != PROTO_QUERY_outbox || p->q->of >= 9 || v->led_team.n > 0 ||
-           v->owner == a->subject;
-}
-
-/* Returns false for an older courier, which would call the owner of a personal key a lead. */
-static bool knows_key_owner(struct page *p, const struct core_alert *a,
-                            const struct proto_item_row *v)
-{
-    return p->q->kind != PROTO_QUERY_outbox || p->q->of >= 10 || v->role != PROTO_ROLE_none ||
-           core_alert_key_owner(p->m, &v->org, a) != v->owner;
+    if (u && core_alert_is_for_admin(p->m, &v->org, a, v->owner))
+        v->role = u->role;
 }
 
 static bool item_row(struct page *p, const struct core_outbox_ref *i)
@@ -222,13 +191,14 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
                                .forecast = a->forecast,
                                .runs_out_us = a->runs_out_us,
                                .title = core_people_title(p->m, &i->org)};
-    if (p->q->kind == PROTO_QUERY_outbox && !courier_knows(p->q->of, alert.kind))
+    if (item->kind == CORE_ITEM_OWNER)
+        to_owner(p, item, &v);
+    else if (!to_channel(p, item, &v))
         return true;
-    if (!(item->kind == CORE_ITEM_OWNER ? to_owner : to_channel)(p, item, &v))
-        return true;
-    if (v.owner != 0 &&
-        (!add_lead(p, a, b, &v) || !add_admin(p, a, &v) || !knows_key_owner(p, a, &v)))
-        return true;
+    if (v.owner != 0) {
+        add_lead(p, a, b, &v);
+        add_admin(p, a, &v);
+    }
 #define X(type, name, bound) v.name = alert.name;
     PROTO_ALERT_FIELDS(X)
     PROTO_TROUBLE_FIELDS(X)

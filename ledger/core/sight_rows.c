@@ -219,7 +219,7 @@ static rule *const rules[PROTO_QUERY_LAST + 1] = {
     [PROTO_QUERY_plans] = every_row,
     [PROTO_QUERY_batch_quota] = every_row,
 
-    /* These are empty instead of forbidden, so that the pages of an older edge still open. */
+    /* These are empty instead of forbidden, so that pages which list them still open. */
     [PROTO_QUERY_channels] = no_row,
     [PROTO_QUERY_items] = no_row,
     [PROTO_QUERY_customers] = no_row,

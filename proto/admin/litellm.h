@@ -50,10 +50,9 @@ struct admin_subject admin_litellm_subject(const struct proto_note_row *row);
 void admin_litellm_budget(const struct proto_note_row *row, struct admin_litellm_spend *spend,
                           struct proto_budget_put *put);
 /* Completes the command `put`, which sets the rate limits of `row`. The caller must first set the
- * command's `rpm`, `tpm` and `parallel`. `level` is the ledger's feature level. Returns false if
+ * command's `rpm`, `tpm` and `parallel`. Returns false if
  * `row` already has these rate limits. */
-bool admin_litellm_limit(const struct proto_note_row *row, unsigned level,
-                         struct proto_limit_put *put);
+bool admin_litellm_limit(const struct proto_note_row *row, struct proto_limit_put *put);
 /* Returns the command that stores a *note* for `row`. A note is a ledger record with LiteLLM's data
  * about an API key, team or customer. `id` is the id that LiteLLM uses, and `text` has further
  * LiteLLM fields as JSON. */

@@ -32,7 +32,6 @@ struct admin_cause {
     /* `stop` says why the credential has stopped working (enum proto_key_stop). When the ledger
      * refuses a query, it sends this reason in the answer's field `next`. */
     uint64_t stop;
-    uint32_t level; /* The cluster's feature level, or 0 if it is unknown. */
     /* This is the dashboard's URL, or NULL if it is unknown. */
     const char *web_url;
     /* The remaining fields describe the org's budgets. Deleted budgets are left out. */

@@ -10,11 +10,9 @@
  * limit of open files or a setting that SIGHUP cannot apply has changed. Its exit status is:
  *
  *   0  A new process serves, or SIGHUP is enough, or PID cannot hand over. The last case covers a
- *      version before 0.24.0, a wrapper's process, and an edge with another configuration file.
+ *      wrapper's process, and an edge with another configuration file.
  *   1  The hand-over has failed. PID serves as before, and stderr has the cause.
  *   2  The configuration is invalid. PID serves as before, and stderr has the cause.
- *
- * A version before 0.24.0 ignores the variable and only checks, so the steps survive a rollback.
  *
  * The new process detaches itself from the command, and announces itself to systemd with MAINPID=.
  * If HOLDFAST_RELOAD_FD names a descriptor, the command itself becomes the new edge instead. It

@@ -23,7 +23,7 @@ struct base_proxy {
 };
 
 /* Returns false, and leaves *p as it is, if the text is not a proxy's URL. p->url always gets a
- * port and a lowercase scheme, because releases before 0.23.0 read no other form. */
+ * port and a lowercase scheme. */
 bool base_proxy_parse(struct base_proxy *p, const char *text);
 /* Returns 0, or a negative errno with "FILE:LINE: cause" in `error`. */
 __attribute__((warn_unused_result)) int base_proxy_read(struct base_proxy *p,

@@ -331,10 +331,7 @@ PROTO_DECLARE(batch_set)
  * From PROTO_LEVEL_OWN_BATCHES on, users with the role member or viewer see `id`, `file` and
  * `marks` only for their own batches.
  *
- * If `of` names an existing batch that the key may not list, the answer is NOT_FOUND. But older
- * edges (feature level 7) take NOT_FOUND as permission to delete the batch's results. That must not
- * happen if the batch is closed to the key or has not ended. In these two cases the ledger sets the
- * answer's `next` to 1, and proto/reshape.c then sends an older edge FORBIDDEN instead.
+ * If `of` names an existing batch that the key may not list, the answer is NOT_FOUND.
  *
  * The query `batches_due` returns up to PROTO_BATCH_DUE_ROWS batches of all orgs that are due for a
  * poll, the most overdue first. Ties are ordered by the numeric ids of org and batch. If `name` is

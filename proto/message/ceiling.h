@@ -17,9 +17,6 @@ enum proto_ceiling { PROTO_CEILINGS(X) };
 /* Returns "?" for an unknown number. */
 const char *proto_ceiling_name(unsigned ceiling);
 
-/* An edge before this version serves every org by the rules of the standard ceiling. */
-#define PROTO_CEILING_VERSION "0.22.0"
-
 /* CEILING_CONFLICT: the settings that the org would have beside the strict ceiling. This shape of a
  * result exists from PROTO_LEVEL_CEILING on. */
 #define PROTO_FIELDS_contradiction(F)                                                              \

@@ -3,7 +3,7 @@
  *
  *   backup_STATE   the time of the last good backup, and the problem as text
  *   audited        the time up to which the books are audited, and a text if an audit found drift
- *                  or a fork. Older programs take both for drift, which is critical, too
+ *                  or a fork.
  */
 #ifndef HOLDFAST_PROTO_MESSAGE_DAILY_H
 #define HOLDFAST_PROTO_MESSAGE_DAILY_H

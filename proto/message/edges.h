@@ -65,7 +65,7 @@ const char *proto_edge_state_name(unsigned state);
  *   providers  proto_provider_report messages, one after the other
  *   lines      proto_attention_row messages, for what only an edge can see
  *   sightings  proto_sighting messages (lone.h), of the edge itself and of the nodes
- * The leader takes two fields from the edge's TLS connection, so old edges have them, too:
+ * The leader takes two fields from the edge's TLS connection:
  *   certificate  the name in its certificate, such as "edge-10"; empty if holdfastctl did not issue it
  *   key_id       the id of that certificate's key, in hex (proto/net/revoked.h) */
 #define PROTO_FIELDS_edge_row(F)                                                                   \

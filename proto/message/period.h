@@ -5,10 +5,6 @@
  * Send the query `usage` with PROTO_USAGE_PERIOD in the header field `of`. The answer then has two
  * rows. The first row's time_us is the period's start, and the second row's time_us is its end. A
  * time of 0 means unbounded.
- *
- * Ledger nodes up to version 0.2.0 ignore `of`, and return the usage itself. To recognise such a
- * node, leave the query's grouping fields `by` and `step` unset. An old node then returns only one
- * row.
  */
 #ifndef HOLDFAST_PROTO_MESSAGE_PERIOD_H
 #define HOLDFAST_PROTO_MESSAGE_PERIOD_H

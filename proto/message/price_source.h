@@ -12,7 +12,6 @@ enum {
     /* With this `of`, the query `prices` gives only the names of the active rows whose prices were
      * set by hand. A name can come twice, and a page can be empty although another one follows. */
     PROTO_PRICES_BY_HAND = 1,
-    PROTO_PRICES_BY_HAND_LEVEL = 18, /* From this level on, all nodes know that value. */
     /* The rows of `price import --merge` count as set by hand only if at most so many changed. */
     PRICE_HAND_ROWS_MAX = 200,
     PRICE_TAG_DIGITS = 8,

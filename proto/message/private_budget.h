@@ -4,7 +4,7 @@
  * them on.
  *
  * Only the budget of a name can be private, and its `subject` is otherwise 0. A node sets the mark in
- * its replies to clients of PROTO_LEVEL_SIGHT or later. The hash chain never covers the mark.
+ * its replies to all but direct clients. The hash chain never covers the mark.
  */
 #ifndef HOLDFAST_PROTO_MESSAGE_PRIVATE_BUDGET_H
 #define HOLDFAST_PROTO_MESSAGE_PRIVATE_BUDGET_H

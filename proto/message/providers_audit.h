@@ -20,7 +20,6 @@ enum {
      * It does not know [web] operator_org, so that service asks for the people there. A page can be
      * empty although another one follows. */
     PROTO_AUDIT_OF_PROVIDERS = 2,
-    PROTO_AUDIT_OF_PROVIDERS_LEVEL = 15, /* From this level on, all nodes know that value. */
     PROTO_AUDIT_SCAN = 1024,             /* One such page looks at no more entries. */
 };
 

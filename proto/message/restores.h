@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a node publishes about the restores and survivors in its log (ledger/core/restores.h). These
- * facts of its status have no text, so older programs ignore them:
+ * facts of its status have no text:
  *
  *   restores               how many there were at least
  *   restore_INDEX_FROM     one of the latest. The number is the end of its silence

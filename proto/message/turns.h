@@ -13,7 +13,6 @@
 #include "proto/query.h"
 
 enum {
-    PROTO_LEVEL_TURNS = 19,  /* Edges send these requests from this feature level on. */
     PROTO_EDGES_TURNS = 3,   /* edges.h has the other values of `of`. */
     PROTO_TURN_SEALED = 128, /* Every sealed note has this many bytes. */
     PROTO_TURN_ROWS = 8,

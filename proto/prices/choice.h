@@ -31,7 +31,6 @@ struct prices_lookup {
     bool (*prefers_resold)(const void *catalogue, struct prices_found resold,
                            struct prices_found general);
     const void *catalogue;
-    uint32_t level; /* the ledger's feature level */
 };
 
 /* Where a call goes. A setting that the route lacks is an empty text. */

@@ -22,7 +22,6 @@ const STEPS = 80;
 const stays = (value) => `${value}x${STEPS}`;
 const becomes = (value) => `0 0 ${stays(value)}`;
 const grows = (step, from = 0) => `${from}+${step}x${STEPS}`;
-const ABSENT = '_';
 const LITTLE_SPACE = { 'follower disk_bytes': stays(1e11), 'follower disk_free_bytes': stays(9e9) };
 
 /**
@@ -60,9 +59,6 @@ const CASES = [
     ['ClockOff', { 'follower clock_out_of_bound': becomes(1) }],
     ['DiskFillsUp', { 'follower disk_filling': stays(1) }, 11],
     ['DiskFillsUp', { 'follower (disk_filling|room_short)': stays(1) }, 11],
-    // Nodes before 0.24.0 have no disk_filling.
-    ['DiskFillsUp', { 'follower disk_filling': ABSENT, 'follower room_short': stays(1) }, 11],
-    ['DiskFillsUp', { 'follower disk_filling': ABSENT, ...LITTLE_SPACE }, 11],
     ['CertificateEnds', { 'follower certificate_remaining.*peer': stays(86400) }, 11],
     ['CertificateEnds', { 'edge certificate_remaining.*ledger"': stays(86400) }, 11],
     ['ReloadFailed', { 'follower reload_failed': becomes(1) }],

@@ -98,10 +98,3 @@ test('F48_a_node_that_went_back_and_caught_up_between_two_scrapes_raises_an_aler
         }],
     });
 });
-
-test('F80_a_provider_without_a_token_raises_an_alert', { skip }, (t) => {
-    const provider = 'a provider without a token';
-    judge(t, [['holdfast_edge_errors_total', { instance: 'edge-1', code: 'provider_token_missing' }, '0+5x40']], {
-        HoldfastProviderFails: [{ exp_labels: { instance: 'edge-1', provider }, summary: `More than a tenth of the calls to ${provider} are failing` }],
-    });
-});

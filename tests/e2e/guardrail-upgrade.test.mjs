@@ -35,7 +35,8 @@ test('F117 an existing guardrail gains places for secrets, and for personal data
         await kept.apply({ ...STORED, always: true });
         await chosen.apply({ ...STORED, where: ['tool_result'] });
         assert.match((await narrowed.put('--where', 'user,tool_result,output')).next, /cluster upgrade/);
-        await assert.rejects(widened.put('--whole-request', 'secrets_and_pii'), /needs feature level 21/);
+        await assert.rejects(widened.put('--whole-request', 'secrets_and_pii'), /level 21 is needed.*cluster upgrade/);
+        await assert.rejects(widened.apply({ ...STORED, whole_request: 'secrets_and_pii' }), /whole_request needs a higher feature level/);
     });
     await cluster.ctl('cluster', 'upgrade');
 

@@ -516,7 +516,7 @@ test('F67_units_name_the_programs_of_any_prefix', { skip: !hasOwnSystem && 'need
         holdfastctl run || true`],
     { env: { ...m.env, SYSTEMCTL, BIN: dirname(program('holdfastctl')), UNITS: join(root, 'tools/packaging') }, deadlineMs: 90_000 });
     assert.match(stdout, /holdfast-ledger.service is missing.*\nls: .*No such file.*\n.*other users cannot run them[^]*systemd runs Holdfast, and starts/);
-    assert.match(stdout, /^ExecStart=\/bin\/sh -c '.*' "\/run\/my prefix\/bin\/holdfast-edge" --config /m);
+    assert.match(stdout, /^ExecStart="\/run\/my prefix\/bin\/holdfast-edge" --config /m);
     assert.match(stdout, /^ExecStart="\/run\/my prefix\/bin\/holdfastctl" price update.*\n# mine$/m);
     assert.match(stdout, /--now holdfast-ledger.service\n.*--now holdfast-edge.service\n.*--now holdfast-prices.timer\n.*systemd runs Holdfast already/);
 });

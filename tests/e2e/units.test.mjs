@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import { root } from './lib/place.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { bootMachines, whyNoMachines } from './lib/ssh-machines.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -13,7 +12,6 @@ const RESTART = `systemctl restart ${UNITS.join(' ')}`;
 const SETUP = '/opt/holdfast/bin/holdfastctl setup --local-url http://127.0.0.1:8400/v1';
 const CHAT = { model: 'gpt-4o-mini', messages: [{ role: 'user', content: 'Hello' }] };
 const DATA = '/var/lib/holdfast/node';
-const LAST_RELEASE_WITHOUT_NOTIFICATION = '38e9f2d8';
 const START_JOURNAL = `cd /etc/systemd/system && rm service.d/log.conf
     printf '%s\\n' '[Service]' Type=notify StandardOutput=null ExecStart=/usr/lib/systemd/systemd-journald >journal.service
     systemctl daemon-reload && systemctl start journal`;
@@ -165,24 +163,5 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         assert.match(await machine.sh('journalctl -t holdfast-ledger -n 1'), /the state is damaged/);
         await machine.sh(`mv ${DATA}/DAILY /var/lib/pipe && : >/var/lib/pipe`);
         await serves();
-    });
-
-    await t.test('the copied units start the programs of 0.22.0 after a rollback', async () => {
-        await machine.sh(`systemctl stop ${UNITS.join(' ')} && rm -r /etc/holdfast /var/lib/holdfast* /run/holdfast-edge`);
-        for (const name of ['holdfastctl', ...UNITS]) {
-            machine.put(join(oldPrograms(LAST_RELEASE_WITHOUT_NOTIFICATION), name), `/opt/holdfast/bin/${name}`);
-        }
-        // The old programs need data of their own level. Without the shipped units, their setup keeps the copies.
-        await machine.sh(`rm -r /opt/holdfast/lib && ${SETUP} && ${RESTART}`);
-        for (const unit of UNITS) {
-            assert.equal(await machine.sh(`systemctl show --value -p Type ${unit}`), 'notify');
-            const version = `/proc/$(systemctl show --value -p MainPID ${unit})/exe --version`;
-            assert.match(await until(`${unit} to run`, () => machine.sh(version)), / 0\.22\.0/);
-        }
-        await until('the old edge to be ready', () => machine.sh('curl -f http://127.0.0.1:7406/readyz'));
-        const before = await mainPid();
-        await machine.sh('systemctl reload holdfast-edge');
-        assert.equal(await mainPid(), before);
-        await until('the old edge to reload', () => machine.sh('journalctl -t holdfast-edge -n 2 | grep reloaded'));
     });
 });

@@ -5,7 +5,6 @@
 
 #include "ledger/attention/edge_lines.h"
 #include "ledger/attention/lone_settings.h"
-#include "ledger/attention/old_edges.h"
 #include "proto/health.h"
 #include "proto/message/attention.h"
 
@@ -39,16 +38,11 @@ static void check_health(const struct proto_edge_row *edge)
 static void look(struct reports *reports, struct attention_list *list, uint64_t now_ms)
 {
     static struct core_machine *machine;
-    static const struct old_edges old_edges;
-    char reason[PROTO_REASON_MAX];
     if (machine == NULL)
         FUZZ_HOLDS(core_machine_new(&machine, &(struct core_config){0}, NULL) == 0);
     reports_age(reports, now_ms);
     edge_lines_add(list, reports, machine, true, true);
-    old_edges_add(list, &old_edges, reports, now_ms);
     lone_settings_add(&(struct lone_settings){0}, list, reports, machine, now_ms);
-    if (old_edges_refuse(&old_edges, reports, now_ms, reason))
-        FUZZ_HOLDS(proto_utf8_clean(proto_str_of(reason)));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)

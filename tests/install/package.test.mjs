@@ -65,7 +65,7 @@ test('F65_cmake_installs_to_any_prefix', async (t) => {
     await t.test('the units name the programs where they will be', () => {
         for (const [unit, name] of [['ledger', 'holdfast-ledger'], ['edge', 'holdfast-edge'], ['prices', 'holdfastctl']]) {
             const written = text(prefix, `lib/systemd/system/holdfast-${unit}.service`);
-            assert.match(written, new RegExp(`^ExecStart=(/bin/sh -c '.*' )?"/opt/my tools/bin/${name}" `, 'm'));
+            assert.match(written, new RegExp(`^ExecStart="/opt/my tools/bin/${name}" `, 'm'));
             assert.doesNotMatch(written, /\/usr\/local/);
         }
     });

@@ -109,7 +109,6 @@ static struct edge_try try_of(const struct call *c)
                              .billed = edge.billed,
                              .caller = c->client->is_neighbour ? 2 : 1,
                              .org = c->client->is_neighbour ? 2 : 1,
-                             .level = PROTO_LEVEL_LATEST,
                              .strict_ceiling = world.is_strict && !c->client->is_neighbour,
                              .now_ms = world.now_ms};
 }

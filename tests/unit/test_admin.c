@@ -125,59 +125,6 @@ static void F47_what_is_wrong_is_named(void **state)
     assert_string_equal(read("team", "delete", "{\"team\": \"nobody\"}"), "/team");
 }
 
-static void F33_what_is_about_people_needs_their_level(void **state)
-{
-    (void)state;
-    const struct proto_query old[] = {{.head.kind = PROTO_QUERY_keys},
-                                      {.head = {.kind = PROTO_QUERY_budget, .of = 1}},
-                                      {.head.kind = PROTO_QUERY_usage, .usage.by = PROTO_BY_key}};
-    const struct proto_query new[] = {
-        {.head.kind = PROTO_QUERY_members},
-        {.head.kind = PROTO_QUERY_sessions},
-        {.head = {.kind = PROTO_QUERY_keys, .of = 1}},
-        {.head = {.kind = PROTO_QUERY_budgets, .of = 1}},
-        {.head.kind = PROTO_QUERY_usage, .usage.also_by = PROTO_BY_member}};
-    for (size_t i = 0; i < sizeof old / sizeof *old; i++)
-        assert_null(admin_query_too_early(&old[i], PROTO_LEVEL_FIRST));
-    for (size_t i = 0; i < sizeof new / sizeof *new; i++) {
-        assert_non_null(admin_query_too_early(&new[i], PROTO_LEVEL_PEOPLE - 1));
-        assert_null(admin_query_too_early(&new[i], PROTO_LEVEL_PEOPLE));
-    }
-}
-
-static void needs_level(const struct proto_command *c, uint32_t level)
-{
-    char why[80];
-    (void)snprintf(why, sizeof why, "this needs feature level %u: run 'holdfastctl cluster upgrade'",
-                   (unsigned)level);
-    assert_non_null(admin_too_early(c, level - 1));
-    assert_string_equal(admin_too_early(c, level - 1), why);
-    assert_null(admin_too_early(c, level));
-}
-
-static void F43_a_command_needs_the_level_of_its_kind_fields_and_values(void **state)
-{
-    (void)state;
-    needs_level(&(struct proto_command){.head.kind = PROTO_CMD_team_set}, PROTO_LEVEL_ACCESS);
-    assert_string_equal(read("guardrail", "put", "{\"name\": \"g\", \"spare_examples\": true}"), "");
-    needs_level(&command, PROTO_LEVEL_GUARDS);
-    assert_string_equal(read("guardrail", "put", "{\"name\": \"g\", \"spare_examples\": false}"), "");
-    assert_null(admin_too_early(&command, PROTO_LEVEL_FIRST));
-
-    /* The encoding of these partial updates does not show their level. */
-    assert_string_equal(read("key", "set", "{\"key\": 7, \"blocked\": false}"), "");
-    needs_level(&command, PROTO_LEVEL_BATCHES);
-    assert_string_equal(read("key", "set", "{\"key\": 7, \"children\": 0}"), "");
-    needs_level(&command, PROTO_LEVEL_CHILDREN);
-    command = (struct proto_command){
-        .head.kind = PROTO_CMD_budget_put,
-        .body.budget_put = {.budget = 1, .given = 1, .scope = PROTO_SCOPE_provider}};
-    needs_level(&command, PROTO_LEVEL_CHILDREN);
-    command.body.budget_put.scope = PROTO_SCOPE_customer;
-    command.body.budget_put.team = 1;
-    needs_level(&command, PROTO_LEVEL_REPLACEABLE);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -185,8 +132,6 @@ int main(void)
         cmocka_unit_test(F47_a_change_names_its_fields),
         cmocka_unit_test(F47_times_and_lists_of_models),
         cmocka_unit_test(F47_what_is_wrong_is_named),
-        cmocka_unit_test(F33_what_is_about_people_needs_their_level),
-        cmocka_unit_test(F43_a_command_needs_the_level_of_its_kind_fields_and_values),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -42,7 +42,7 @@ static void F24_a_refusal_is_repeated_for_a_second_at_most(void **state)
     struct proto_result limited = refusal(PROTO_LIMIT_REQUESTS, 1, 30000000);
     (void)state;
     assert_false(edge_refusals_any(r, 5000));
-    edge_refusals_note(r, &a, sized(1), &limited, 77, 5000);
+    edge_refusals_note(r, &a, &limited, 77, 5000);
     assert_true(edge_refusals_any(r, 5999));
     assert_true(edge_refusals_find(r, &a, sized(0), 5999, &out));
     assert_int_equal(out.result.body.limited.wait_us, 30000000 - 999000);
@@ -51,7 +51,7 @@ static void F24_a_refusal_is_repeated_for_a_second_at_most(void **state)
     assert_false(edge_refusals_find(r, &b, sized(0), 5999, &out));
     assert_false(refused(r, 1, 0, 6000));
     limited.body.limited.wait_us = 200000; /* there is room sooner */
-    edge_refusals_note(r, &a, sized(1), &limited, 77, 7000);
+    edge_refusals_note(r, &a, &limited, 77, 7000);
     assert_true(refused(r, 1, 0, 7199));
     assert_false(refused(r, 1, 0, 7200));
     edge_refusals_free(r);
@@ -64,7 +64,7 @@ static void F24_one_call_at_a_time_asks_whether_there_is_room_again(void **state
     struct edge_refusal out;
     const struct proto_result limited = refusal(PROTO_LIMIT_REQUESTS, 1, 200000);
     (void)state;
-    edge_refusals_note(r, &a, sized(1), &limited, 77, 1000);
+    edge_refusals_note(r, &a, &limited, 77, 1000);
     assert_false(refused(r, 1, 0, 1200)); /* this one asks, */
     assert_true(edge_refusals_find(r, &a, sized(0), 1201, &out));
     assert_int_equal(out.result.body.limited.wait_us, 0);
@@ -74,12 +74,12 @@ static void F24_one_call_at_a_time_asks_whether_there_is_room_again(void **state
     edge_refusals_end(r, &a, sized(0), true, 1206); /* there is more room */
     assert_false(refused(r, 1, 0, 1207));
     assert_false(refused(r, 1, 0, 1207));
-    edge_refusals_note(r, &a, sized(1), &limited, 78, 2000);
+    edge_refusals_note(r, &a, &limited, 78, 2000);
     assert_false(refused(r, 1, 0, 2200)); /* the ledger does not answer */
     assert_true(refused(r, 1, 0, 3199));
     assert_false(refused(r, 1, 0, 3200));
     assert_false(refused(r, 1, 0, 3200));
-    edge_refusals_note(r, &a, sized(1), &limited, 79, 4000);
+    edge_refusals_note(r, &a, &limited, 79, 4000);
     assert_false(refused(r, 1, 0, 5200)); /* long ago: it says nothing about now */
     assert_false(refused(r, 1, 0, 5200));
     edge_refusals_free(r);
@@ -93,9 +93,9 @@ static void F24_smaller_calls_and_calls_at_once_ask_the_ledger(void **state)
     const struct proto_result parallel = refusal(PROTO_LIMIT_PARALLEL, 1, 0);
     const struct proto_result never = refusal(PROTO_REQUEST_EXCEEDS_LIMIT, 5000, 0);
     (void)state;
-    edge_refusals_note(r, &a, sized(500), &tokens, 77, 0);
-    edge_refusals_note(r, &b, sized(1), &parallel, 77, 0);
-    edge_refusals_note(r, &c, sized(5000), &never, 77, 0);
+    edge_refusals_note(r, &a, &tokens, 77, 0);
+    edge_refusals_note(r, &b, &parallel, 77, 0);
+    edge_refusals_note(r, &c, &never, 77, 0);
     assert_true(refused(r, 1, 500, 1));
     assert_false(refused(r, 1, 499, 1));
     assert_false(refused(r, 1, 1001, 1)); /* can never fit: another refusal */
@@ -112,9 +112,10 @@ static void F24_a_strict_limit_refuses_calls_that_can_need_as_many_tokens(void *
     const struct proto_hash a = {{1}};
     struct edge_refusals *r = edge_refusals_new();
     struct edge_refusal out;
-    const struct proto_result tokens = refusal(PROTO_LIMIT_TOKENS, 500, 30000000);
+    struct proto_result tokens = refusal(PROTO_LIMIT_TOKENS, 500, 30000000);
     (void)state;
-    edge_refusals_note(r, &a, (struct proto_tokens){100, 500, 0, 0, false}, &tokens, 77, 0);
+    tokens.body.limited.strict = true;
+    edge_refusals_note(r, &a, &tokens, 77, 0);
     assert_true(edge_refusals_find(r, &a, (struct proto_tokens){50, 600, 0, 0, false}, 1, &out));
     assert_int_equal(out.result.body.limited.needed, 600);
     assert_false(edge_refusals_find(r, &a, (struct proto_tokens){100, 499, 0, 0, false}, 1, &out));

@@ -153,8 +153,8 @@ static void spread(struct ctl *c, const struct certs_keys *keys)
                        keys->not_signed);
     else if (told == 0)
         (void)snprintf(text, sizeof text,
-                       "no node has confirmed it. It spreads once a node or an edge of 0.16.0 or "
-                       "later reads this list. Otherwise repeat this with the cluster's --config");
+                       "no node has confirmed it. It spreads once a node or an edge "
+                       "reads this list. Otherwise repeat this with the cluster's --config");
     else
         (void)snprintf(text, sizeof text,
                        "%u of %u nodes have it, and pass it on to all nodes and edges", told, all);

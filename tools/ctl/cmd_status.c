@@ -296,7 +296,7 @@ static int status(void *ctx, const struct args *a)
             return rv;
         leader = survey_leader(nodes, c->conf.ledger.cluster.n_nodes);
         courier = leader ? ctl_courier_ask(c) : (struct proto_courier_row){0};
-        well = judge(c, nodes, leader, ctl_courier_unwell(c, &courier), health, unwell);
+        well = judge(c, nodes, leader, ctl_courier_unwell(&courier), health, unwell);
         ctl_attention_ask(c, nodes, courier.state != 0, &expiry, &attention);
         passes = (well || !strict) && (!whole_list || !ctl_attention_fails_check(c, &attention));
         if (args_given(a, "history")) {

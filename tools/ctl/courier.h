@@ -13,13 +13,10 @@
  * zero. The function never sets an error in `c`. */
 struct proto_courier_row ctl_courier_ask(struct ctl *c);
 /* Returns a message that says why some alert channels get no alerts, and how to fix that. Returns
- * NULL if all channels get their alerts, or if the cluster's feature level is below 4. (The feature
- * level is the version of the features that the cluster has enabled.) Those old clusters are exempt
- * because a message makes `holdfastctl status --strict` fail, which would block their upgrade. */
-const char *ctl_courier_unwell(const struct ctl *c, const struct proto_courier_row *courier);
+ * NULL if all channels get their alerts. */
+const char *ctl_courier_unwell(const struct proto_courier_row *courier);
 /* Adds two fields to the command's output: `courier` is the courier's state, and
- * `channels_unserved` counts the alert channels that get no alerts. If some channels get no alerts
- * and the cluster's feature level is below 4, it also adds the cause as the field `notice`. */
+ * `channels_unserved` counts the alert channels that get no alerts. */
 void ctl_courier_out(struct ctl *c, const struct proto_courier_row *courier);
 
 #endif

@@ -135,8 +135,8 @@ groups:
         annotations:
           summary: "Clocks of ledger nodes differ ({{ $labels.instance }}): fix the time source"
       - alert: HoldfastDiskFillsUp
-        # The node decides, as it does for 'holdfastctl status'. The rest is for nodes before 0.24.0, which lack that metric.
-        expr: holdfast_ledger_disk_filling == 1 or ((holdfast_ledger_room_short == 1 or holdfast_ledger_disk_free_bytes < 0.1 * holdfast_ledger_disk_bytes) unless holdfast_ledger_disk_filling)
+        # The node decides, as it does for 'holdfastctl status'.
+        expr: holdfast_ledger_disk_filling == 1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -215,8 +215,7 @@ groups:
           summary: "An edge reports far more cost than was held: a price is wrong, or the edge is reporting false costs. The ledger's log identifies the organisation and the hold"
       - alert: HoldfastProviderFails
         # "failed" includes 401, 403, 429, 5xx and a missing token. The window is longer than "for", so a burst counts.
-        # The last part is for edges before 0.14.0, which count a missing token only as an error.
-        expr: (sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="failed"}[10m])) >= 3) > 0.1 * sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="tried"}[10m])) or on(instance) label_replace(sum by (instance) (increase(holdfast_edge_errors_total{code="provider_token_missing"}[10m])) >= 3, "provider", "a provider without a token", "", "")
+        expr: (sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="failed"}[10m])) >= 3) > 0.1 * sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="tried"}[10m]))
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -49,8 +49,6 @@ static yyjson_doc *take_body(const struct run *r, const struct run_response *res
         return response->body;
     if (response->status == 401)
         warnx("%s: %s", r->parent_source, response->why);
-    else if (has_code(response, "unknown_url"))
-        warnx("%s has no child keys: they need Holdfast 0.14.0 or later", r->url);
     else
         warnx("%s", response->why);
     yyjson_doc_free(response->body);
@@ -74,8 +72,6 @@ bool run_parent_is_of_other_org(const struct run *r)
     if (uuid[0] != '\0')
         is_other =
             strcasecmp(wanted, uuid) != 0 && !admin_lookup_is_name(proto_str_of(wanted), name);
-    else if (response.status == 200) /* The edge is older. */
-        warnx("--org is not checked: the run counts in the organisation of the outer run");
     yyjson_doc_free(response.body);
     return is_other;
 }

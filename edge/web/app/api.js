@@ -94,21 +94,6 @@ export async function post(path, body, query) {
 }
 
 /**
- * A cluster that is not upgraded refuses the fields in `newer`. Then they are left out, and the answer has `leftOut`.
- * @type {<P extends Path>(path: P, body: object, newer: object | false) => Promise<Answer<P> & {leftOut?: true}>}
- */
-export async function postWithNewer(path, body, newer) {
-    try {
-        return await post(path, { ...body, ...newer });
-    } catch (error) {
-        if (!newer || error.status !== 409 || !error.message.includes('cluster upgrade')) {
-            throw error;
-        }
-        return { ...await post(path, body), leftOut: true };
-    }
-}
-
-/**
  * For catch(): an error with this status becomes `value`, and any other is thrown again.
  * @type {<T>(status: number, value: T) => (error: ApiError) => T | Promise<never>}
  */

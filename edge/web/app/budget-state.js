@@ -19,7 +19,7 @@ const STATES = {
     unused: { text: 'No call counted yet', tone: '' },
 };
 
-/** Nodes before 0.15.0 tell only an outlook. @param {Budget} budget */
+/** @param {Budget} budget */
 const nameOf = ({ state, outlook }) => [state, outlook].find((name) => name && name in STATES) ?? 'unknown';
 
 /** @param {Pick<Budget, 'state'>} budget */

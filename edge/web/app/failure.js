@@ -16,7 +16,7 @@ const CAUSES = {
 /** @param {Row<'calls'>} call */
 export const hasFailed = ({ event, status }) => event !== 'refused' && status >= 400;
 
-/** An older edge reports no cause. @param {string | null} cause @param {number} status */
+/** Old calls were stored without a cause. @param {string | null} cause @param {number} status */
 export function causeOf(cause, status) {
     if (!cause) {
         return `Error ${status}`;

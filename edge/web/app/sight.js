@@ -5,7 +5,7 @@ import { money } from './format.js';
 
 /** @import { Me, Row } from '../answers.ts' */
 
-/** Tokens, and ledgers below feature level 17, do not tell it. @param {Me} me */
+/** Tokens do not tell it. @param {Me} me */
 export const seesAll = ({ sees }) => !sees || sees === 'all';
 
 /**

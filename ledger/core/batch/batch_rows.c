@@ -160,13 +160,8 @@ static void read_batches(struct page *p)
     }
     const bool open = y.b && tie_of(p, &y) == CORE_BATCH_OPEN;
     const bool by_id = p->q->of == 0;
-    const bool hidden = y.b && !is_listed(p, &y) && !(open && by_id);
-    if (hidden) {
-        /* `next` keeps an older edge from deleting the results (proto/message/batches.h). */
-        const bool may_delete = open && proto_batch_ended(y.b->state);
-        p->next = !by_id && !may_delete;
+    if (y.b && !is_listed(p, &y) && !(open && by_id))
         y.b = NULL;
-    }
     one_row(p, &y);
 }
 

@@ -33,10 +33,9 @@ static bool budget_names(const struct admin_advice *a, struct proto_str model)
     if (model.n == 0)
         return false;
     if (b->scope == PROTO_SCOPE_model && !advice_is_star(b->selector))
-        return proto_str_eq(b->selector, model) ||
-               proto_str_eq(b->selector, advice_undated(a, model));
+        return proto_str_eq(b->selector, model) || proto_str_eq(b->selector, advice_undated(model));
     for (uint32_t i = 0; i < b->models.n; i++)
-        if (advice_pattern_counts(a, b->models.e[i].model, model))
+        if (advice_pattern_counts(b->models.e[i].model, model))
             return true;
     return false;
 }

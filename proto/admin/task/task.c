@@ -39,9 +39,8 @@ bool admin_task_fail(struct admin_task *t, int status, const char *error, const 
 }
 
 /* t->step is the step that waits for the caller. ADMIN_TASK_END stands for none. */
-enum admin_task_step admin_task_next(struct admin_task *t, uint32_t level)
+enum admin_task_step admin_task_next(struct admin_task *t)
 {
-    t->level = level;
     while (t->step == ADMIN_TASK_END && t->then && !t->error) {
         admin_stage *stage = t->then;
         t->then = NULL;

@@ -110,7 +110,6 @@ struct admin_task {
     enum admin_task_step step;
     admin_on_row *on_row;
     struct proto_str encoded; /* These are the bytes of the row that `on_row` is given. */
-    uint32_t level;           /* This is the cluster's feature level. */
     unsigned code;            /* This is the code of the last answer, or ADMIN_NO_ANSWER. */
     /* If `by_page` is set, the next stage runs after one page of the query's answer. Otherwise it
      * runs after the last page. */
@@ -135,8 +134,8 @@ struct admin_task {
 
 /* ---- for the caller ---- */
 
-/* Runs stages until one asks for a step. `level` is the cluster's feature level. */
-enum admin_task_step admin_task_next(struct admin_task *t, uint32_t level);
+/* Runs stages until one asks for a step. */
+enum admin_task_step admin_task_next(struct admin_task *t);
 /* Gives the task one page of the ledger's answer to t->query. Pass NULL if the ledger did not
  * answer. Returns false if a row cannot be decoded. The caller treats such a failure like a refusal
  * by the ledger: see `takes_failures`. */

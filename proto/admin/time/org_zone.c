@@ -148,8 +148,6 @@ bool admin_zone_complete(struct admin_reader *r, void *body)
                             zone ? "" : "a whole number, or ");
     text_of(zone ? zone : offset, text);
     if (parse_offset(text, &minutes)) {
-        if (offset && minutes % 60 == 0) /* with --url, an older edge reads only this form */
-            yyjson_mut_set_sint(offset, minutes / 60);
         return set_offset(r, body, minutes);
     }
     if (offset)

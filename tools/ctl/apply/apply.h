@@ -184,6 +184,8 @@ void apply_add_notices(struct apply *a, const struct org_record *r, yyjson_mut_v
 
 /* Settles `whole_request` for the file's guardrails that omit it. They are matched already. */
 void apply_complete_places(struct apply *a);
+/* Returns whether the feature level is too low for that field. */
+bool apply_places_are_too_early(const struct apply *a);
 /* Takes `whole_request` out of a guardrail's request if the ledger would choose the same value. */
 void apply_trim_places(const struct org_record *guardrail, yyjson_mut_val *body);
 

@@ -227,16 +227,13 @@ static const char *advice_on(struct apply *a, const struct org_record *r,
                            .command = command,
                            .shelf = &a->shelf};
     struct proto_budget_row budget = {0};
-    uint32_t level = PROTO_LEVEL_LATEST;
-    if (a->c->client)
-        level = ledger_client_level(a->c->client);
     if (r->kind == ORG_BUDGET) {
         budget = row_of(a, r);
         command->body.budget_put.budget = r->number;
         command->body.budget_put.invited = r->subject && r->subject->is_invited;
     }
     admin_advice_preview(&t, &budget);
-    for (enum admin_task_step step; (step = admin_task_next(&t, level)) != ADMIN_TASK_END;)
+    for (enum admin_task_step step; (step = admin_task_next(&t)) != ADMIN_TASK_END;)
         if (step == ADMIN_TASK_QUERY)
             answer(a, &t, r);
     admin_task_close(&t);

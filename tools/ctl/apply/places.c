@@ -10,7 +10,7 @@
 #define FIELD "whole_request"
 
 /* With --url, only the ledger's guardrails show the level. */
-static bool is_too_early(const struct apply *a)
+bool apply_places_are_too_early(const struct apply *a)
 {
     const struct org_record *any = a->live.first[ORG_GUARDRAIL];
     if (any)
@@ -33,7 +33,7 @@ void apply_complete_places(struct apply *a)
     ORG_EACH (r, &a->wanted, ORG_GUARDRAIL) {
         if (yyjson_mut_obj_get(r->entry, FIELD))
             continue;
-        if (is_too_early(a))
+        if (apply_places_are_too_early(a))
             tree_put(a->doc, r->values, FIELD, yyjson_mut_null(a->doc));
         else if (!yyjson_mut_obj_get(r->entry, "where") &&
                  strcmp(left_to_ledger(r, r->values), "secrets") == 0)

@@ -134,7 +134,6 @@ int backup_job_set(struct ctl *c, struct own_node *node, bool on, const char *to
     return rv;
 }
 
-/* Without the key, node.conf stays readable for earlier releases. */
 static int write_copied(struct ctl *c, const struct own_node *node, bool copied)
 {
     struct ini_edit edit = {"backup", "copied", NULL};

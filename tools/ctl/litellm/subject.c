@@ -337,7 +337,7 @@ static int put_limit(struct subject *s)
         .rpm = limit_of(s, s->limits.rpm, now->rpm, "rpm_limit"),
         .tpm = limit_of(s, s->limits.tpm, now->tpm, "tpm_limit"),
         .parallel = limit_of(s, s->limits.parallel, now->parallel, "max_parallel_requests")};
-    if (!admin_litellm_limit(now, s->site->level, &limit))
+    if (!admin_litellm_limit(now, &limit))
         return CTL_OK;
     const char *change = "limit";
     if (limit.rpm > 0)

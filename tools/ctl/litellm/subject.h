@@ -29,9 +29,6 @@ struct site {
     struct proto_uuid org;
     /* If true, no ledger is configured, and the import is previewed against an empty ledger. */
     bool offline;
-    /* `level` is the ledger's feature level (proto/level.h), which decides what commands the ledger
-     * accepts. If `offline` is true, `level` is the highest level that this program knows. */
-    unsigned level;
     int64_t now_us;
     yyjson_mut_val *aliases; /* This object maps each alias in config.yaml to its model_name. */
     /* `model_budgets` is a JSON object with a field for each per-model budget that the ledger

@@ -45,7 +45,7 @@ static struct call_rows rows_of(const struct displace_search *s, const struct pr
                                 const struct prices_target *t, const char *model)
 {
     const struct view view = {s->active, changes};
-    const struct prices_lookup lookup = {.find = find, .catalogue = &view, .level = s->level};
+    const struct prices_lookup lookup = {.find = find, .catalogue = &view};
     const struct prices_choice choice = prices_choose(&lookup, t, model);
     struct call_rows rows = {0};
     if (!choice.price.row || !prices_choice_name(&choice, rows.known_as))
@@ -231,7 +231,6 @@ static struct target target_at(const char *name, yyjson_mut_val *provider)
     return target_of_kind(name, host ? host->name : kind);
 }
 
-/* An edge before 0.23.0 lists neither price_model nor cap_hosts, so more rows may wait. */
 static bool check_route(const struct displace_search *s, yyjson_mut_val *route)
 {
     bool held = false;

@@ -23,7 +23,6 @@ struct displace_search {
     struct prices *taken;          /* the rows of `catalogue` that the update would write */
     const struct prices *accepted; /* the rows of `taken` that may displace any row */
     bool may_rename;               /* Only prices that were set by hand are protected. */
-    uint32_t level;                /* the feature level whose rules choose the rows */
     void (*on_found)(void *arg, const struct displacement *found);
     void *arg;
 };

@@ -300,7 +300,7 @@ static void on_displacement(void *arg, const struct displacement *found)
 }
 
 static int leave_displacing_rows(struct price_change *change, const struct prices *by_hand,
-                                 uint32_t level, struct prices *taken)
+                                 struct prices *taken)
 {
     struct update *u = change->ctx;
     struct prices accepted = {0};
@@ -317,7 +317,6 @@ static int leave_displacing_rows(struct price_change *change, const struct price
                                                      .taken = taken,
                                                      .accepted = &accepted,
                                                      .may_rename = accepts_all(u),
-                                                     .level = MAX(level, PROTO_LEVEL_PRICING),
                                                      .on_found = on_displacement,
                                                      .arg = change});
     if (!error)
@@ -438,7 +437,7 @@ static int make_update(struct ctl *c, struct price_change *change)
     for (uint32_t i = 0; rv == CTL_OK && !error && i < u->catalogue.n_rows; i++)
         error = sort_row(u, &u->catalogue.rows[i].price, &change->old, &by_hand, &taken);
     if (!error)
-        error = leave_displacing_rows(change, &by_hand, ledger_client_level(c->client), &taken);
+        error = leave_displacing_rows(change, &by_hand, &taken);
     if (!error)
         error = sort_stand_ins(u, &change->old, &by_hand, &taken);
     if (!error)

@@ -37,9 +37,7 @@ struct surplus_sum {
 };
 
 /* ---- surplus.c ---- */
-/* Appends a struct proto_org_row for each org to `orgs`. The orgs' names are copied into c->doc.
- * Nothing is appended if the cluster's feature level (proto/level.h) is too low to support
- * provisional prices. */
+/* Appends a struct proto_org_row for each org to `orgs`. The orgs' names are copied into c->doc. */
 int surplus_orgs(struct ctl *c, struct base_buf *orgs);
 /* Returns the true price of the call `row`: the catalogue entry that the gateway would use for the
  * same call now. Returns NULL if there is none. */

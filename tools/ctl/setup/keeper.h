@@ -66,7 +66,7 @@ bool keeper_reload(const struct place *p);
 /* Returns the result of that keeper's last reload. */
 enum keeper_result keeper_last_result(const struct place *p);
 /* Asks that keeper to apply changed files to its edge, and waits for the result. The keeper reloads
- * the edge, or restarts it if it is stopped or if the keeper is older than 0.24.0. */
+ * the edge, or restarts it if it is stopped. */
 enum keeper_result keeper_apply(const struct place *p);
 /* Locks the installation, and fails if another keeper holds the lock. If `quiet` is true, the
  * children's output is captured and appears only in an error message. */

@@ -165,7 +165,6 @@ static int note_in_record(struct survivor *v)
     out_int(c, facts, "last_index", index);
     out_time(c, facts, "last_time", time_us);
     out_text(c, facts, "old_data", v->old_data.text);
-    out_bool(c, facts, "needs_new_archive", false); /* Scripts may read this field. */
     return setup_update_record(v->s);
 }
 

@@ -131,7 +131,7 @@ static const char *state_of_budget(const struct screen *s, yyjson_mut_val *row)
         return "key revoked";
     if (fields_have("unknown too_early", first_of(s, row, "state outlook")))
         return "ok";
-    return value_words(s, first_of(s, row, "state outlook")); /* An older node has no state. */
+    return value_words(s, first_of(s, row, "state outlook"));
 }
 
 /* A budget for each member or name has no counter of its own. */

@@ -52,9 +52,8 @@ const STATES = {
     unserved: ['Not delivered', 'bad'],
 };
 
-/** A ledger of an earlier version tells no state. */
-const statusOf = ({ state, confirmed, failure }) => h('div',
-    badge(...STATES[state ?? (confirmed ? 'active' : 'unconfirmed')]),
+const statusOf = ({ state, failure }) => h('div',
+    badge(...STATES[state]),
     failure && h('div.note.failure', failure));
 
 const remove = (channel) => askWhy('channel/delete', { channel: channel.channel }, {
@@ -159,7 +158,7 @@ const DESCRIBE = {
 
 export async function alertsPage({ org, query, me, can, mayChange }) {
     const [{ alerts, next }, listed, settings] = await Promise.all([
-        get('alert/list', { after: query.after }), get('channel/list'), get('settings/show').catch(() => null)]); // below level 5 there are no settings
+        get('alert/list', { after: query.after }), get('channel/list'), get('settings/show')]);
     const rows = alerts.filter(({ kind }) => Object.hasOwn(DESCRIBE, kind))
         .map((alert) => ({ time: alert.time, ...DESCRIBE[alert.kind](alert) }));
     const aboutPayments = alerts.some(({ kind }) => ['payment_failed', 'topup_capped', 'topup_stuck', 'taken_back'].includes(kind));
@@ -179,7 +178,7 @@ export async function alertsPage({ org, query, me, can, mayChange }) {
                 Delete: () => remove(channel),
             }), 'buttons'],
         ], listed.channels, { ifEmpty: empty('Alerts appear only on this page', 'Add an email address, Slack, Teams or a webhook to be notified immediately.') })),
-        settings && mailsCard(settings, can('access')),
+        mailsCard(settings, can('access')),
         card({ title: 'Last 90 days' }, table([
             ['About', (row) => row.about],
             ['What happened', (row) => row.event],

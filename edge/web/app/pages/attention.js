@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What needs attention: the same list as in `holdfastctl status`, as far as this person may see it.
-import { ApiError, get } from '../api.js';
+import { get } from '../api.js';
 import { capital, count, minute, sentence, zone } from '../format.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
@@ -47,9 +47,6 @@ function item({ kind, severity, org, since, text, advice }, me, here) {
 /** The page must load even if this list does not. @param {Me} me @param {string} [here] Only the lines of this page are shown. */
 export async function attentionCard(me, here) {
     const answer = await get('attention').catch((/** @type {Error} */ error) => error);
-    if (answer instanceof ApiError && answer.code === 'LEVEL_TOO_LOW' && !me.sees_providers) {
-        return null; // Only the operator can upgrade the cluster.
-    }
     if (answer instanceof Error) {
         return banner('warn', `Health warnings are not available. ${answer.message}`, null);
     }

@@ -40,22 +40,13 @@ async function paying({ org, query, me, can }) {
     };
 }
 
-/** A cluster below feature level 6 has only the balance. @param {import('../api.js').ApiError} error */
-async function beforeUpgrade(error) {
-    if (error.code !== 'LEVEL_TOO_LOW') {
-        throw error;
-    }
-    const banners = await stripeOffer() && banner('warn', `Payments are not available yet. ${error.message}`, null);
-    return { action: null, banners, cards: null, payments: null };
-}
-
 /** @param {View} context */
 export async function billingPage(context) {
     const { org, me } = context;
     if (!seesAll(me)) { // The ledger tells this person 0 for each amount.
         return heading('Billing', 'You cannot see the organisation’s balance. The My keys page shows what you can spend.');
     }
-    const [{ action, banners, cards, payments }, statements] = await Promise.all([paying(context).catch(beforeUpgrade), statementsCard(context)]);
+    const [{ action, banners, cards, payments }, statements] = await Promise.all([paying(context), statementsCard(context)]);
     return [
         heading('Billing', 'Your balance and payments.', action),
         banners,

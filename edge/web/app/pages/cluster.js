@@ -67,7 +67,7 @@ function backupRow({ backup, last_backup: last }) {
 /** @param {Cluster} cluster */
 function historyRow({ history_first: first, history_since: since, history_copies: copies }) {
     if (first === 0) {
-        return setting('History', 'Not known', 'Nodes before version 0.16.0 do not report it.');
+        return setting('History', 'Not known', 'No node has reported it.');
     }
     const entry = first === 1 ? 'the first entry' : `entry ${count(first)}`;
     return setting('History', `Can be audited from ${since ? date(since) : entry}`,
@@ -81,7 +81,7 @@ function restoreRow({ kind, index, silent_from: from, silent_until: until }) {
         `${cause} at entry ${count(index)}. Calls and changes from that period may be missing from the ledger.`);
 }
 
-/** An older edge does not report restores. @param {Cluster} cluster */
+/** @param {Cluster} cluster */
 const restoreRows = ({ restores = [], restores_unlisted: unlisted }) => [
     unlisted > 0 && setting('Earlier restores', `At least ${count(unlisted)}`, ['Run ', h('code', 'holdfastctl replay'), ' on a node’s machine for their times.']),
     ...restores.map(restoreRow),
@@ -121,7 +121,7 @@ const edgesCard = ({ edges, lost_edges: lost, refused_edges: refused }) => card(
     ['Edge', (/** @type {Edge} */ edge) => named(edge.name, edge.address)],
     ['Status', (/** @type {Edge} */ edge) => [stateBadge(edge.state), lostNote(edge), edge.error && h('div.note.failure', edge.error)], 'wide'],
     ['Version', (/** @type {Edge} */ edge) => edge.build],
-], [...refused.map(refusedRow), ...edges, ...lost], { ifEmpty: empty('No edge has reported', 'Edge reports require feature level 11. A new leader receives them within seconds.') }));
+], [...refused.map(refusedRow), ...edges, ...lost], { ifEmpty: empty('No edge has reported', 'A new leader receives their reports within seconds.') }));
 
 /** The operator can open it without an organisation. @param {View} view */
 export async function clusterPage({ me }) {

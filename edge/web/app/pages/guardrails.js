@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Guardrails, and whose calls they check.
-import { get, getAll, list, post, postWithNewer } from '../api.js';
+import { get, getAll, list, post } from '../api.js';
 import { capital, whose } from '../format.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, linesField, moreOptions, onlyIf, sideBySide, someOfField, textField, toast } from '../ui/form.js';
@@ -31,7 +31,6 @@ const NEW = {
     spare_examples: true,
 };
 const WORDS_HINT = 'Separate them with commas, semicolons, tabs or line breaks. Quotes and bullets are also accepted.';
-const NOT_SPARED = 'It cannot ignore examples until the operator runs “holdfastctl cluster upgrade”.';
 
 const fineFields = (guardrail) => moreOptions(
     someOfField('where', 'Where to look', PLACES, guardrail.where),
@@ -64,17 +63,12 @@ function placesOf(values, { where, whole_request: changed }) {
     return { where, whole_request: values.whole_request === 'none' ? undefined : values.whole_request };
 }
 
-/** A cluster below feature level 3 cannot spare examples. There the guardrail is made without that. */
-async function create({ spare_examples: spare = true, moderate_answers: answers, ...values }) {
-    const saved = await postWithNewer('guardrail/put', { ...values, moderate_answers: answers || undefined }, spare && { spare_examples: true });
-    return { ...saved, notSpared: saved.leftOut && values.pii !== 'off' };
-}
+const create = (values) => post('guardrail/put', { spare_examples: true, ...values });
 
 const savedMessage = (guardrail, saved) => [
     'Guardrail saved.',
     saved.word_count > 0 && `It has ${wordsOf(saved)}.`,
     saved.word_note && `${capital(saved.word_note)}.`,
-    saved.notSpared && NOT_SPARED,
     !guardrail.bound && 'Apply it to start checking.',
 ].filter(Boolean).join(' ');
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Limits on calls and tokens a minute, and on calls at once.
-import { list, post, postWithNewer } from '../api.js';
+import { list, post } from '../api.js';
 import { count, whose } from '../format.js';
 import { scopesInUse } from '../selling.js';
 import { h } from '../ui/dom.js';
@@ -18,15 +18,12 @@ const KINDS = [
 
 const emptyAsZero = (changes) => Object.fromEntries(Object.entries(changes).map(([name, value]) => [name, value === '' ? 0 : value]));
 
-/** A cluster below feature level 8 counts all tokens. There the limit is made so. */
-const create = ({ skip_cache_reads: skips, strict, ...values }) =>
-    postWithNewer('limit/put', { ...withModels(withSubject(values)), strict: strict || undefined }, skips && values.tpm > 0 && { skip_cache_reads: true });
+const create = ({ skip_cache_reads: skips, ...values }) =>
+    post('limit/put', { ...withModels(withSubject(values)), skip_cache_reads: skips && values.tpm > 0 });
 
 /** A subject has one limit for each list of models. */
 const idOf = (limit) => ({ ...subjectOf(limit), models: limit.models?.length > 0 ? limit.models : undefined });
 const nameOf = (limit) => [whose(limit), limit.models?.join(', ')].filter(Boolean).join(': ');
-
-const COUNTS_ALL = 'Rate limit saved. It also counts cache reads, because excluding them requires a cluster upgrade.';
 
 const put = async (limit, scopes) => ask({
     title: limit ? 'Edit rate limit' : 'New rate limit',
@@ -41,7 +38,7 @@ const put = async (limit, scopes) => ask({
     ],
     submit: 'Save',
     send: (values, changes) => limit ? post('limit/put', { ...idOf(limit), ...emptyAsZero(changes) }) : create(values),
-    done: (saved) => doneWithNotice(saved.leftOut ? COUNTS_ALL : 'Rate limit saved.')(saved),
+    done: doneWithNotice('Rate limit saved.'),
 });
 
 const remove = (limit) => askWhy('limit/delete', idOf(limit), {

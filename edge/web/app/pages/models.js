@@ -74,10 +74,10 @@ function details(row, mayEdit) {
 
 /** The lists that bind the viewer's keys, each with the words for a model that it lacks. @param {Me} me */
 async function listsOf({ model_lists: own }) {
-    const settings = await get('settings/show').catch(() => null); // a cluster below feature level 5 has none
+    const settings = await get('settings/show');
     return Object.entries({
-        'Not allowed by the operator': settings?.operator_models ?? [],
-        'Not allowed in the organisation': settings?.models ?? [],
+        'Not allowed by the operator': settings.operator_models ?? [],
+        'Not allowed in the organisation': settings.models ?? [],
         'Not allowed in your team': own.team ?? [],
         'Not allowed for you': own.member ?? [],
     });

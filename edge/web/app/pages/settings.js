@@ -140,7 +140,7 @@ const sellingFold = () => h('details.card.fold', h('summary', 'Charge others for
 
 /** @param {View} view */
 export async function settingsPage({ org, me, can }) {
-    const [settings, ways, quota] = await Promise.all([get('settings/show'), waysIn(), get('batch/quota').catch(() => null)]); // below level 8 there is none
+    const [settings, ways, quota] = await Promise.all([get('settings/show'), waysIn(), get('batch/quota')]);
     const hasSso = ways.sso.length > 0 || settings.sso_only || settings.without_sso < settings.members;
     return [
         heading('Settings', 'The name of your organisation, its models, and its rules for people.'),
@@ -157,7 +157,7 @@ export async function settingsPage({ org, me, can }) {
             setting('Personal keys', `Stop ${plural(settings.key_days, 'day')} after the last sign-in`,
                 'Ensures that people who leave your company lose access. Applies to members with SSO, or to everyone if Only SSO is on. Their admin tokens also stop working.',
                 change('Change when personal keys stop', () => numberField('key_days', 'Days', { value: settings.key_days, max: 3650, required: true })))),
-        quota && batchesCard(quota),
+        batchesCard(quota),
         dataCard(),
         me.sees_providers && sellingFold(),
         can('own') && !org.deleted && card({}, setting('Deletion', 'Cannot be undone', `All keys, tokens and sessions of ${org.title} stop working permanently.`,

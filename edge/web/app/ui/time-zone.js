@@ -16,7 +16,7 @@ const browserZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
 /** @param {Org} org @param {string} name of the zone */
 const command = (org, name) => `sudo holdfastctl org set --org ${org.org} --time-zone ${name.replaceAll(' ', '')}`;
 
-/** The ledger refuses an owner below feature level 18, or if no courier has named the operator's organisation. @param {Org} org @param {string} name */
+/** The ledger refuses an owner if no courier has named the operator's organisation. @param {Org} org @param {string} name */
 async function send(org, name) {
     try {
         return await post('org/set', { time_zone: name });
