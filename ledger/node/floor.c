@@ -38,18 +38,20 @@ static void lead(struct node *n)
 {
     const struct view *v = &n->view;
     const struct pump_peer *older = older_node(v);
+    if (handover_under_way(&n->handover))
+        return;
     if (older != NULL) {
         base_log_seldom(BASE_LOG_WARN, "node_too_old",
                         "this version serves nothing until that node is upgraded or stopped",
                         BASE_I("node", older->id), NULL);
-        if (handover_may_inherit(v, older) && !handover_under_way(&n->handover))
+        if (handover_may_inherit(v, older))
             handover_begin(&n->handover, v, older->id);
         return;
     }
     if (!knows_all_nodes(v) || !v->leads_firmly || v->applied < v->last)
         return;
-    base_log(BASE_LOG_INFO, "raising the feature level to that of the previous release",
-             BASE_I("from", core_machine_level(n->machine)), BASE_I("to", PROTO_LEVEL_FLOOR), NULL);
+    base_log_seldom(BASE_LOG_INFO, "raising the feature level",
+                    "it is below the previous release's", BASE_I("to", PROTO_LEVEL_FLOOR), NULL);
     struct proto_command raise = {.head.kind = PROTO_CMD_feature_level,
                                   .body.feature_level.level = PROTO_LEVEL_FLOOR};
     node_propose_own(n, &raise);

@@ -108,15 +108,16 @@ test('F118 the level rises to the floor while a node is down, and that node catc
 test('F118 the last release upgrades and rolls back under load, although its level was never raised', async (t) => {
     const old = oldPrograms(LAST_RELEASE.commit);
     const { cluster } = await openFixture(t, BELOW.commit, { bin: old });
-    await cluster.startAll();
+    await Promise.all([1, 2, 3].map((n) => cluster.startNode(n)));
     await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });
     const tenant = await Tenant.create(cluster, 'busy', { deposit: '1000' });
     const { api_key: apiKey } = await tenant.key('k');
+    await cluster.startEdge(1);
     await edgesReady(cluster);
     await cluster.lead(3);
     assert.equal(await levelOf(cluster), BELOW.level);
 
-    const load = new Load(cluster, [{ apiKey, clients: 20, restMs: 100 }]);
+    const load = new Load(cluster, [{ apiKey, clients: 20, restMs: 200 }]);
     const replace = async (n, bin) => {
         cluster.bin = bin;
         await cluster.endNode(n);

@@ -2,7 +2,8 @@
 // Clients that keep calling while things break, and their own record of what they were told; and
 // the comparison of that record with the ledger's log.
 import assert from 'node:assert/strict';
-import { Agent } from 'node:https';
+import * as http from 'node:http';
+import * as https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { chat, closingComment, nanos, post, readLog, readTransfers, settlements } from './tenant.mjs';
 import { until } from './wait.mjs';
@@ -18,6 +19,7 @@ export class Load {
     constructor(cluster, groups) {
         this.records = []; // {apiKey, started, ended, status, hold, cost, receipt, code, error}
         this.stopping = false;
+        const { Agent } = cluster.edgeUrl(1).startsWith('https:') ? https : http;
         this.agent = new Agent({ keepAlive: true });
         this.clients = groups.flatMap(({ apiKey, clients, model = 'flat', restMs }) =>
             Array.from({ length: clients }, (_, i) => this.#run(cluster, apiKey, model, restMs, i)));

@@ -47,7 +47,7 @@ yyjson_mut_val *org_file_json(yyjson_mut_doc *doc, const struct org_records *rec
         size_t n = 0;
         ORG_EACH (r, records, kind)
             n++;
-        if (kind == ORG_RIGHTS && n == 0) /* Earlier versions do not know this section. */
+        if (kind == ORG_RIGHTS && n == 0)
             continue;
         struct titled *sorted = tree_alloc(doc, n * sizeof *sorted), *end = sorted;
         ORG_EACH (r, records, kind)

@@ -170,7 +170,7 @@ static void drop_warnings_on(struct ctl *c, const char *section)
 
 /* After a setup with a local server, such as the mock, the [route *] of edge.conf wins over that of
  * the first shared provider. If no prefix covers all of that provider's models, it needs the route.
- * From level 15 on, the edge has taken the route from the mock already. */
+ * The edge has taken the route from the mock already. */
 static int take_route_of_local_server(struct ctl *c)
 {
     yyjson_mut_val *list = NULL;
