@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/ctl_conf.h"
 
+#include "proto/base/terminal.h"
 #include "proto/client/recall.h"
 
 #include <errno.h>
@@ -70,12 +71,14 @@ int ctl_conf_load(struct ctl_conf *out, const char *path, enum ctl_conf_others o
     find_file(path, out->path);
     int rv = base_conf_load(&file, out->path, error);
     out->missing = rv == -ENOENT;
-    if (out->missing || rv == -EACCES) {
+    if (out->missing && path == NULL) {
+        (void)snprintf(error, BASE_CONF_ERROR,
+                       BASE_NOT_SET_UP "\n%.*s does not exist. For another installation, give "
+                                       "--config, or use holdfastctl with --url.",
+                       BASE_CONF_ERROR / 2, out->path);
+    } else if (rv == -EACCES) {
         const size_t n = strlen(error);
-        (void)snprintf(error + n, BASE_CONF_ERROR - n, "%s",
-                       out->missing ? " (--config FILE or $HOLDFAST_CTL_CONF names it). "
-                                      "'holdfastctl setup' makes one"
-                                    : ". Use sudo");
+        (void)snprintf(error + n, BASE_CONF_ERROR - n, ". Use sudo");
     }
     if (rv != 0)
         return rv;

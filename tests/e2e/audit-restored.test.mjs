@@ -79,7 +79,7 @@ test('F94_audits_and_status_name_each_restore_with_its_silence', async (t) => {
     assert.deepEqual([restore.kind, restore.index, restore.silent_from], ['restore', before.applied.index + 1, before.applied.time]);
     assert.ok(lost.applied.time < restore.silent_until && restore.silent_until < applied.time, 'the lost deposit falls into the silence');
     const { stdout } = await run(program('holdfast-replay'), ['--data', tuesday, ...args]);
-    assert.match(stdout, new RegExp(`^restore +at entry ${restore.index}: .*\\n +silent from ${restore.silent_from} to ${restore.silent_until}$`, 'm'));
+    assert.match(stdout, new RegExp(`^restore +at entry ${restore.index}: .* no entries from ${restore.silent_from} to ${restore.silent_until}$`, 'm'));
 
     assert.deepEqual((await audit(neverRan)).restores, [{ ...restore, silent_until: null }]);
     assert.deepEqual((await audit(tuesday, '--from-backup', neverRan)).restores, [restore], 'the next audit tells the end of the silence');

@@ -111,7 +111,7 @@ test('F67_the_recipe_grows_one_machine_into_three', async (t) => {
         assert.match((await second.trySetup(restore)).stderr, /several nodes. If only this one is lost, use --seed/);
         await Promise.all(machines.filter((m) => m !== second).map(loseData));
         await Promise.all(machines.map((m) => m.start('setup', '--run', '--uuid', uuid, ...restore).waitLine(/runs until/)));
-        assert.match(second.started.at(-1).lines.join('\n'), /cluster.conf to each added edge.*\n.*revoke them again.*\n.*card payments wait.* outbox resume/);
+        assert.match(second.started.at(-1).lines.join('\n'), /cluster.conf to each added edge.*\n.*Repeat those revocations.*\n.*card payments are paused.* outbox resume/);
         await second.ctl('status', '--wait', '60');
         assert.deepEqual(await reports(second, 4), before);
     });

@@ -261,8 +261,8 @@ test('after expose a developer needs only My keys for a capped run, which then s
     await send('Copy the key');
 
     await main.getByRole('link', { name: 'Child keys of agent' }).click();
-    assert.match(await row('claude').innerText(), /^claude\s+#3 · run-\w{12}\s+Finished\s+\w+ \d+, \d\d:\d\d\s+\$3\.00 of \$5\.00/);
+    assert.match(await row('claude').innerText(), /^claude\s+#2 · run-\w{12}\s+Finished\s+\w+ \d+, \d\d:\d\d\s+\$3\.00 of \$5\.00/);
     assert.equal(await main.getByText('Finished').count(), 3);
-    assert.deepEqual((await names()).slice(0, 3).map((name) => name.replace(/-\w{12}$/, '')), ['claude', 'claude', 'run']); // A script's label stays.
+    assert.deepEqual((await names()).slice(0, 3).map((name) => name.replace(/-\w{12}$/, '')), ['run', 'claude', 'run']); // holdfast.sh adds the program's name.
     await look('runs');
 });

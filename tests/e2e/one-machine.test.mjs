@@ -35,7 +35,7 @@ test('F67_setup_ends_with_lines_that_work_and_a_second_one_harms_nothing', async
         `login --with-api-key\n${m.key}\n-c openai_base_url=${first.base_url}\n`);
     assert.match(await m.shell(`codex() { echo "$HOLDFAST_API_KEY $*"; }\n${first.codex_provider.join('\n')}`),
         new RegExp(`^${m.key} -c model_provider=holdfast .*base_url=${first.base_url} .*env_key=HOLDFAST_API_KEY\n$`));
-    assert.match(await m.shell(`holdfastctl setup --dir '${m.dir}'`), /codex login[^]*bypasses the budget[^]*codex -c model_provider=holdfast/);
+    assert.match(await m.shell(`holdfastctl setup --dir '${m.dir}'`), /^Codex:\n.*HOLDFAST_API_KEY.*\n +codex -c model_provider=holdfast/m);
     assert.match(await (await fetch(first.link)).text(), /<title>Holdfast/);
     assert.deepEqual((await m.ctl('invite', 'list')).invites.map((row) => [row.email, row.role]), [['ann@example.com', 'owner']]);
     await keeper.waitLine(/courier_on_duty/);
@@ -57,7 +57,7 @@ test('F67_setup_ends_with_lines_that_work_and_a_second_one_harms_nothing', async
     assert.deepEqual(second.not_applied.map((row) => row.given), ['--org', '--budget', '$OPENAI_API_KEY']);
     assert.deepEqual(second.given_before, ['port', 'web-port', 'ledger-port']);
     await keeper.end();
-    assert.match((await m.trySetup([], {}, true)).stdout, /set up already[^]*key create[^]*holdfastctl run --dir/);
+    assert.match((await m.trySetup([], {}, true)).stdout, /already set up[^]*key create[^]*holdfastctl run --dir/);
     await m.run();
     assert.deepEqual(await state(), before);
     assert.equal((await m.call()).status, 200);

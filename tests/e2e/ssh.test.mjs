@@ -183,7 +183,7 @@ test('F101_one_command_grows_adds_renews_and_replaces', { skip }, async (t) => {
         await assertFails(second, REPLACE, /node 3 still answers at 10.0.0.3:7400/);
         await third.cutPower();
         const before = await second.sh(PIDS);
-        assert.match(await follow(second, THREE, 'Replace a lost machine'), /10.0.0.5: node 3 has joined.*whole history.*all 3 nodes are well/s);
+        assert.match(await follow(second, THREE, 'Replace a lost machine'), /10.0.0.5: node 3 has joined.*whole history.*all 3 nodes are healthy/s);
         assert.equal(await second.sh(PIDS), before);
         assert.equal((await fifth.type('sudo holdfastctl status --json')).json.history_copies, 3);
         await assertServes(fifth);
@@ -315,7 +315,7 @@ test('F101_a_repeated_command_finishes_an_interrupted_one', { skip }, async (t) 
             assert.match(show((await repeated).stdout), /10.0.0.3: cannot join/);
         });
         const before = await first.sh(PIDS);
-        assert.match(show((await first.type(WITHOUT_CA)).stdout), /10.0.0.3: .*has begun to join.*all 3 nodes are well/s);
+        assert.match(show((await first.type(WITHOUT_CA)).stdout), /10.0.0.3: .*has begun to join.*all 3 nodes are healthy/s);
         assert.equal(await first.sh(PIDS), before);
         await Promise.all(machines.map(assertServes));
         await assertNoFolders(machines);

@@ -289,6 +289,9 @@ test('before_setup_each_command_says_so', async (t) => {
         const { shown, status } = await onTerminal('holdfastctl', command.split(' '), { cwd, env });
         assert.match(shown, /not set up here: run 'holdfastctl setup'/, command);
         assert.equal(status, 2);
+        assert.equal((await run(program('holdfastctl'), command.split(' '), { cwd, env, check: false })).stderr, shown, command);
     }
-    assert.match((await onTerminal('holdfast-run', ['--budget', '1', '--', 'true'], { cwd, env })).shown, /not set up here[^]*holdfast\.sh login/);
+    const { shown } = await onTerminal('holdfast-run', ['--budget', '1', '--', 'true'], { cwd, env });
+    assert.match(shown, /not set up here[^]*holdfast\.sh login/);
+    assert.equal((await run(program('holdfast-run'), ['--budget', '1', '--', 'true'], { cwd, env, check: false })).stderr, shown);
 });

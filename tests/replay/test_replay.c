@@ -32,7 +32,7 @@ static void F24_no_minute_of_the_log_has_more_calls_than_allowed(void **state)
 {
     (void)state;
     assert_int_equal(replay(sound, "--rates", NULL, NULL, NULL), 0);
-    expect_output("calls under limits; the fullest minute had ");
+    expect_output("calls subject to rate limits; the busiest minute used ");
     expect_output(" of 100000\n");
 }
 

@@ -237,7 +237,7 @@ static void F87_a_changed_record_of_the_start_is_found(void **state)
     }
     expect(REPLAY(h.node, "--from-backup", start, "--expect-digest", digest), 0,
            "result   proven against digest");
-    expect(REPLAY(h.node, "--from-backup", start), 0, "no digest has checked it");
+    expect(REPLAY(h.node, "--from-backup", start), 0, "not verified by a digest");
 
     damage_value(&t, 1, 0, 1); /* A changed balance is also found without a digest. */
     forge_manifest(start);
@@ -311,7 +311,7 @@ static void F87_entries_before_the_start_are_not_read(void **state)
     const struct history h = make("node", usual);
     damage_file(files_path(h.backup[2], SEGMENT ".hflog", path), 500, 1);
     expect(replay0(h.backup[2]), 1, "damaged");
-    expect(REPLAY(h.backup[2], "--from-backup", h.backup[1]), 0, "assumed  the start is what");
+    expect(REPLAY(h.backup[2], "--from-backup", h.backup[1]), 0, "assumed  the starting backup");
 }
 
 static void F87_a_checkpoint_behind_the_start_is_still_compared(void **state)
@@ -353,7 +353,8 @@ static void F87_options_are_right_from_a_start_or_refused(void **state)
            2, "names entry");
     (void)snprintf(receipt, sizeof receipt, "%" PRIu64 ":%" PRIu32 ":%s", h.made.settled_index,
                    h.made.settled_ordinal, proto_hash_print(&h.made.settled_chain, hash));
-    expect(REPLAY(last, "--from-backup", second, "--verify-receipt", receipt), 0, "stands in");
+    expect(REPLAY(last, "--from-backup", second, "--verify-receipt", receipt), 0,
+           "found in this log");
     expect(REPLAY(last, "--from-backup", last, "--verify-receipt", receipt), 2, "names entry");
     expect(REPLAY(last, "--from-backup", second, "--usage", work), 2, "needs the whole log");
     expect(REPLAY(last, "--from-backup", second, "--rates"), 0, " of 100000\n");
@@ -387,7 +388,7 @@ static void F87_the_sums_include_all_committed_entries(void **state)
     expect(replay0(h.node), 0, tail);
 
     expect_same(AUDIT(alone.node), AUDIT(twin.backup[1]), "/orgs");
-    expect(replay0(alone.node), 0, "sums     include the committed entries");
+    expect(replay0(alone.node), 0, "sums     include entries");
     assert_null(strstr(output, "\ntail"));
 }
 

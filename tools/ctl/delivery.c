@@ -78,7 +78,7 @@ static void await_test(struct ctl *c, const struct proto_uuid *org, uint64_t mar
 
 static void tell_unmailed(struct ctl *c)
 {
-    const char *text = "Not mailed. The notice below says why.";
+    const char *text = "Not mailed. The notice says why.";
     const struct proto_str warning = admin_text_of(c->out, "notice");
     if (!proto_str_contains(warning, ADMIN_NO_INVITATION_MAIL) &&
         !proto_str_contains(warning, ADMIN_NO_MAIL_SERVER))
@@ -87,8 +87,6 @@ static void tell_unmailed(struct ctl *c)
     yyjson_mut_val *notice = yyjson_mut_obj_remove_key(c->out, "notice");
     if (link != NULL)
         text = "Not mailed. Send this link:";
-    else if (terminal_is_used(c))
-        text = "Not mailed. The notice above says why.";
     yyjson_mut_obj_remove_key(c->out, "mail");
     out_text(c, c->out, "mail", text);
     yyjson_mut_obj_add_val(c->doc, c->out, "link", link);

@@ -3,8 +3,6 @@
  */
 #include "tools/ctl/ctl.h"
 
-#include "tools/ctl/session_file.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -51,8 +49,7 @@ static int find_org(struct ctl *c, const struct args *a, bool changes, struct pr
         text = getenv("HOLDFAST_ORG");
     const bool named = text && text[0];
     int rv = named || !c->url ? ctl_open(c, true) : CTL_OK;
-    char url[SESSION_URL_MAX];
-    if (rv && (named || !c->conf.missing || session_file_url(url)))
+    if (rv != CTL_OK)
         return rv;
     if (!named)
         text = c->conf.org;

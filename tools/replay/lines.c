@@ -2,6 +2,7 @@
 #include "tools/replay/lines.h"
 
 #include "proto/base/check.h"
+#include "proto/base/terminal.h"
 
 #include <stdarg.h>
 #include <stdio.h>

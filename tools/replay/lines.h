@@ -4,8 +4,6 @@
 #ifndef HOLDFAST_TOOLS_REPLAY_LINES_H
 #define HOLDFAST_TOOLS_REPLAY_LINES_H
 
-#include "proto/base/terminal.h"
-
 #define LINES_INDENT "         " /* As wide as the column of labels. */
 
 /* Works like printf. On a terminal, it wraps at spaces to fit 80 columns, but never inside single

@@ -7,7 +7,6 @@
 
 #include "proto/admin/lookup.h"
 #include "proto/base/random.h"
-#include "proto/base/terminal.h"
 #include "proto/text/printed.h"
 
 #include <err.h>
@@ -18,7 +17,6 @@
 #include <unistd.h>
 
 enum { TRIES = 4, PAUSE_S = 1 }; /* These outlast an edge's restart, or an election. */
-enum { PROGRAM_SHOWN = 64 };     /* A label has this many bytes of the program's name. */
 
 static bool may_pass(const struct run_response *response)
 {
@@ -76,30 +74,14 @@ bool run_parent_is_of_other_org(const struct run *r)
     return is_other;
 }
 
-/* A person knows a run by its program: "claude run-7f3a91c2e05b". A script may look for the label
- * that is only the run's name. */
-static void write_label(const struct run *r, char label[PROTO_NAME_MAX + 1])
-{
-    static const char plain[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._+-";
-    const char *program = run_command_name(r);
-    const size_t n = strspn(program, plain);
-    if (base_is_for_person(STDERR_FILENO) && n > 0 && program[n] == '\0')
-        (void)snprintf(label, PROTO_NAME_MAX + 1, "%.*s %s", PROGRAM_SHOWN, program, r->name);
-    else
-        (void)snprintf(label, PROTO_NAME_MAX + 1, "%s", r->name);
-}
-
 /* Returns the body of POST /v1/keys, which the caller frees, or NULL. */
 static char *write_order(const struct run *r)
 {
     static const struct admin_field list = {.kind = ADMIN_LIST};
-    char label[PROTO_NAME_MAX + 1];
-    write_label(r, label);
     const struct {
         const char *name, *otherwise;
-    } texts[] = {{"label", label}, {"session", r->name}, {"expires", NULL}, {"customer", NULL},
-                 {"user", NULL},   {"agent", NULL},      {"env", NULL}};
+    } texts[] = {{"label", r->name}, {"session", r->name}, {"expires", NULL}, {"customer", NULL},
+                 {"user", NULL},     {"agent", NULL},      {"env", NULL}};
     const struct proto_printed budget = proto_dollars(args_number(r->args, "budget"));
     const char *models = args_text(r->args, "models");
     yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);

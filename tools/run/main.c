@@ -70,8 +70,7 @@ static void explain_no_access(const struct run *r, enum run_access access)
         warnx("$HOLDFAST_ADMIN_URL needs $HOLDFAST_TOKEN, or 'holdfastctl login'");
     else if (run_variable("HOLDFAST_TOKEN") != NULL)
         warnx("$HOLDFAST_TOKEN needs the dashboard's address in $HOLDFAST_ADMIN_URL");
-    else if (r->parent_key[0] == '\0' && run_variable("HOLDFAST_URL") == NULL &&
-             base_is_for_person(STDERR_FILENO))
+    else if (r->parent_key[0] == '\0' && run_variable("HOLDFAST_URL") == NULL)
         warnx(BASE_NOT_SET_UP
               "\nFor another installation, set $HOLDFAST_URL and $HOLDFAST_API_KEY."
               "\nIf you have its script, you can sign in instead: sh ~/holdfast.sh login");
@@ -219,10 +218,7 @@ static const struct args_option options[] = {
     {"models", "LIST", .help = "the allowed models, such as claude-* (default: all)"},
     {"child", .help = "use a child key of $HOLDFAST_API_KEY, even if you have admin rights"},
     {"set-aside", .help = "reserve the full budget for this run, or fail without starting"},
-    {"label", "TEXT",
-     .help =
-         "the label of the child key (default: the run name, plus the program name on a terminal)",
-     NAME},
+    {"label", "TEXT", .help = "the label of the child key (default: the run name)", NAME},
     {"session", "NAME", .help = "attribute all calls to this session (default: the run name)",
      NAME},
     {"customer", "NAME", .help = "attribute all calls to this customer", NAME},

@@ -6,7 +6,7 @@ const RUN_NAME = /^run-[0-9a-f]{12}$/;
 /** @param {string} name a key's label, or a session */
 export const isRunName = (name) => RUN_NAME.test(name);
 
-/** On a terminal, a run's label is "PROGRAM RUN". Returns the program of such a label. @param {string} label */
+/** holdfast.sh labels a run "PROGRAM RUN". Returns the program of such a label. @param {string} label */
 export function programOf(label) {
     const [program, name = '', ...rest] = label.split(' ');
     return isRunName(name) && rest.length === 0 ? program : undefined;

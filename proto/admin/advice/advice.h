@@ -52,10 +52,9 @@ enum {
 };
 
 /* The plan of `holdfastctl apply` has these notices, too. */
-#define ADMIN_NO_BUDGET_CAPS                                                                       \
+#define ADMIN_UNCAPPED                                                                             \
     "no budget caps the whole organisation: 'budget put --scope org --window monthly --limit "     \
     "DOLLARS' does"
-#define ADMIN_UNCAPPED "the credit line is unlimited, and " ADMIN_NO_BUDGET_CAPS
 #define ADMIN_USER_IS_MEMBER                                                                       \
     "this is a member: use '--scope member'. The scope user counts only calls that name this "     \
     "user themselves, and does not limit the member's keys"

@@ -4,7 +4,6 @@
 #include "proto/admin/advice/advice.h"
 #include "proto/base/check.h"
 #include "proto/text/str.h"
-#include "tools/ctl/session_file.h"
 #include "tools/ctl/terminal/cells.h"
 #include "tools/ctl/terminal/document.h"
 #include "tools/ctl/terminal/lists.h"
@@ -77,14 +76,8 @@ void terminal_adapt(struct ctl *c, const struct admin_operation *op)
 void terminal_adapt_error(struct ctl *c)
 {
     const struct screen s = screen_open(c->doc);
-    char url[SESSION_URL_MAX];
     if (c->json || !base_is_for_person(STDERR_FILENO))
         return;
-    if (c->conf.missing && c->url == NULL && !session_file_url(url))
-        (void)ctl_fail(c, CTL_USAGE, "config",
-                       BASE_NOT_SET_UP
-                       "\n%s does not exist. For another installation, give --config or --url.",
-                       c->conf.path);
     const char *escaped = "";
     /* In one company, the person who is refused here is often the operator. */
     const bool names_operator = c->url != NULL && strstr(c->error, "the operator") != NULL &&
@@ -108,12 +101,8 @@ static const char *take_text(struct ctl *c, const char *field)
 
 static void print_warnings(const struct screen *s, const char *lines)
 {
-    for (struct proto_str rest = proto_str_of(lines); rest.n > 0;) {
-        const char *line = admin_copy(s->doc, proto_str_take(&rest, '\n')).p;
-        if (strcmp(line, ADMIN_UNCAPPED) == 0) /* One company has never chosen a credit line. */
-            line = ADMIN_NO_BUDGET_CAPS;
-        screen_wrap(s, "! ", line);
-    }
+    for (struct proto_str rest = proto_str_of(lines); rest.n > 0;)
+        screen_wrap(s, "! ", admin_copy(s->doc, proto_str_take(&rest, '\n')).p);
 }
 
 /* A command that is no admin operation has changed something if its answer has a receipt.

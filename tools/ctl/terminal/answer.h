@@ -21,7 +21,7 @@ void terminal_print(struct ctl *c, const char *path);
 void terminal_print_table(yyjson_mut_val *rows, const char *const *columns);
 /* Prints the text of a document, such as a statement. */
 void terminal_print_document(struct ctl *c, struct base_buf *text);
-/* Escapes c->error for a terminal. If the command has failed for lack of a setup, it says that. */
+/* Escapes c->error for a terminal. */
 void terminal_adapt_error(struct ctl *c);
 
 #endif

@@ -63,7 +63,7 @@ export async function restore(life) {
     cpSync(configuration.folder, machine.dir, { recursive: true });
     bringArchive(machine, backup.remains.archive);
     const said = await machine.setUpAndRun(command('setup --restore', { restore: backup.folder }));
-    assert.match(said, /revoke them again/, 'a restore says what it loses');
+    assert.match(said, /Repeat those revocations/, 'a restore says what it loses');
     life.secrets = configuration.secrets;
     await goOnFromBackup(life, machine, backup, command);
 }
@@ -76,7 +76,7 @@ export async function loseConfiguration(life) {
     life.tell(`the backup of event ${backup.event} as ${machine.name}`);
     machine.env.OPENAI_API_KEY = PROVIDER_KEY;
     const said = await machine.setUpAndRun([...command('setup --restore', { restore: backup.folder }), '--yes', ...FREE_PORTS]);
-    assert.match(said, /cannot notice or retire the old machines/, 'a restore says what it cannot do');
+    assert.match(said, /cannot detect or stop the old machines/, 'a restore says what it cannot do');
     await machine.keeper.end();
     bringArchive(machine, backup.remains.archive);
     machine.runWithSmallSegments();
