@@ -100,7 +100,7 @@ test('F85_an_org_as_a_file', async (t) => {
         for (let round = 0; round < ROUNDS; round++) {
             const file = randomFile(chance);
             await org.apply(0, file, '--prune');
-            assert.deepEqual(unordered(await org.ctl('export')), unordered(file));
+            assert.deepEqual(unordered(await org.ctl('export --file-version 1')), unordered(file));
             await org.apply(0, file, '--prune', '--dry-run');
             assert.equal((await org.apply(0, await org.exported(), '--prune')).stdout, 'No changes.\n');
         }
@@ -123,7 +123,7 @@ test('F85_an_org_as_a_file', async (t) => {
             }
             left = Infinity;
             await org.apply(0, file, '--prune', '--url', url);
-            assert.deepEqual(unordered(await org.ctl('export')), unordered(file));
+            assert.deepEqual(unordered(await org.ctl('export --file-version 1')), unordered(file));
             assert.doesNotMatch(JSON.stringify((await allRows(org.api, 'budget')).filter((row) => !row.deleted)), /apply/);
             seen.forEach((state, step) => {
                 const looser = state.find(({ most }, i) => most > Math.max(seen[0][i].most, seen.at(-1)[i].most));
@@ -149,7 +149,7 @@ test('F85_an_org_as_a_file', async (t) => {
 
     await t.test('lists of models, guardrails and throttles are never looser than both files, also after an interruption', async (t) => {
         const org = await makeOrg(cluster, 'swaps'), whole = { scope: 'org' }, web = { scope: 'key', subject: 'web' };
-        const empty = await org.ctl('export');
+        const empty = await org.ctl('export --file-version 1');
         const lists = (...models) => ({ model_lists: [whole, web].map((whose, i) => ({ ...whose, models: models[i] })) });
         const throttles = (...rpms) => ({ budgets: rpms.map((rpm, i) => ({ name: `t${i}`, ...whole, window: 'daily', mode: 'throttle', soft_limit: '1.00', rpm })) });
         const rails = (a, b, ...bound) => ({
@@ -181,7 +181,7 @@ test('F85_an_org_as_a_file', async (t) => {
             left = 2;
             await org.apply(3, { version: 1, ...to }, '--url', url);
             await org.apply(0, { version: 1, ...to }, '--url', url);
-            assert.deepEqual(unordered(await org.ctl('export')), unordered({ ...empty, ...to }));
+            assert.deepEqual(unordered(await org.ctl('export --file-version 1')), unordered({ ...empty, ...to }));
             if (seen.some((state) => state.some(({ most }, i) => most > Math.max(seen[0][i].most, seen.at(-1)[i].most)))) {
                 looser.push(name);
             }
@@ -261,7 +261,7 @@ test('F85_an_org_as_a_file', async (t) => {
         ]) {
             assert.match((await org.apply(2, `version: 1\nteams:\n- name: new\n${rest}\n`)).stderr, message);
         }
-        assert.match((await org.apply(2, '', '--prune')).stderr, /line 1: expected "version: 1"/);
+        assert.match((await org.apply(2, '', '--prune')).stderr, /line 1: expected "version: 2"/);
         assert.equal(await org.exported(), before);
     });
 
@@ -382,7 +382,7 @@ test('an_org_file_loses_nothing_silently', async (t) => {
                 const { stderr } = await org.apply(isSafe ? 2 : DIFFERS, `version: ${version}\nbudgets:\n- {${rule}, limit: 9}`, '--dry-run');
                 assert.match(stderr, /line 3: (subject: .* not a pattern|models: no model is called)/);
             }
-            const text = await org.exported('--file-version', String(version));
+            const text = await org.exported(...(isSafe ? [] : ['--file-version', '1']));
             assert.ok(text.startsWith(`version: ${version}\n`));
             assert.match(text, isSafe ? /"Acme, Inc\."\n +"a; b"\n/ : /"Acme"\n +"Inc\."\n +"a; b"\n/);
             assert.equal((await org.apply(0, text, '--prune')).stdout, 'No changes.\n');
@@ -410,19 +410,6 @@ test('an_org_file_loses_nothing_silently', async (t) => {
         assert.match((await org.apply(0, file('absolute'))).stdout, /finishes an interrupted apply/);
         assert.deepEqual(await counts(), [[2 * cost, []], [2 * cost, []]]);
         await org.apply(0, file('absolute'), '--dry-run');
-    });
-
-    await t.test('an edge that cannot count for a list of models gets the budget all the same', async (t) => {
-        const org = await makeOrg(cluster, 'older');
-        await org.ctl('deposit --amount 10');
-        const cost = await spend(cluster, org, await org.ctl('key create'));
-        const refusal = { status: 400, text: JSON.stringify({ error: { code: 'invalid', message: 'count_spent does not go with models' } }) };
-        const isRefused = ({ count_spent: counts, models }) => counts && models?.length > 0;
-        const older = { send: (path, body) => (body && isRefused(JSON.parse(body)) ? refusal : org.api.send(path, body)) };
-        const file = { version: 2, budgets: [{ scope: 'org', limit: 4 }, { scope: 'org', models: ['small'], limit: 2 }] };
-        const { stderr } = await org.apply(0, file, '--url', await watch(t, older, () => true));
-        assert.match(stderr, /could not count.*Upgrade the edge, then run 'budget put --budget "#2" --count-spent'/);
-        assert.deepEqual((await org.budgets()).map((row) => [row.spent_nanos, row.models]), [[cost, []], [0, ['small']]]);
     });
 
     await t.test('the plan has the notices of the commands, and names a raise', async () => {

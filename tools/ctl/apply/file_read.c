@@ -241,8 +241,8 @@ static bool read_root(struct reader *in, yyjson_mut_val *root)
         in->out->version = ORG_FILE_SAFE;
     else
         return refuse(in, org_line(root, "version"),
-                      "expected \"version: 1\", as 'holdfastctl export' writes it, or "
-                      "\"version: 2\"");
+                      "expected \"version: 2\", as 'holdfastctl export' writes it, or "
+                      "\"version: 1\"");
     yyjson_mut_val *known = yyjson_mut_arr(in->doc);
     tree_add(in->doc, known, "version");
     for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++)
