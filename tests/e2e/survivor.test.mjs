@@ -73,8 +73,8 @@ test('F86_the_last_of_three_machines_serves_alone_and_grows_again', async (t) =>
         await killAt(survivor, 'mv', '/bin/mv "$@"');
         await killAt(survivor, 'rm', '');
         const said = await follow('operate/recovery.md', 'Two machines are lost', machines, survivor);
-        assert.match(said, /cluster of one, with its log up to 20.*\n.* is lost: .*\n.*node.before-.*\n.*new UUID/);
-        assert.doesNotMatch(said, /With two nodes/);
+        assert.match(said, /cluster of one, with its log up to 20.*\n.* is lost\. .*\n.*node.before-.*\n.*new UUID/);
+        assert.doesNotMatch(said, /two-node cluster/);
         assert.ok((await survivor.setup(...SURVIVE)).survivor.last_index >= own.last_index);
         assert.notEqual((await survivor.ctl('status', '--strict')).cluster, oldUuid);
         assert.deepEqual(readdirSync(survivor.file('data')).filter((name) => name.startsWith('node')), ['node', `node.before-${oldUuid}`]);

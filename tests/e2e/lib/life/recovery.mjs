@@ -101,7 +101,7 @@ export async function survive(life) {
         await callEach(life, others);
     }
     await life.lose('survived', others);
-    assert.match(await survivor.setUpAndRun([...command('setup --survivor'), '--timeout', '3']), / is lost: /, 'a survivor says what it loses');
+    assert.match(await survivor.setUpAndRun([...command('setup --survivor'), '--timeout', '3']), /only on the other nodes is lost/, 'a survivor says what it loses');
     goOn(life, survivor, 'survivor', remains);
     await signIn(life, survivor);
     await survivor.ctl(...command('outbox resume'));
