@@ -8,7 +8,7 @@ import test from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
+import { openFixture } from './lib/released.mjs';
 import { nanos, nodesAgree, Tenant } from './lib/tenant.mjs';
 
 const audit = async (data, ...args) => (await run(program('holdfast-replay'), ['--data', data, '--json', ...args], { check: false })).json;
@@ -20,18 +20,16 @@ async function depositAndBackUp(cluster, org, amount) {
     return to;
 }
 
-/** Restores the backup on each node of a new cluster. `bins` has other programs for some nodes. */
-async function restoreFrom(t, old, backup, { nodes = 1, bins = {}, args = [] } = {}) {
-    const heir = Cluster.make(t, { nodes, edges: 0, providerUrl: old.providerUrl });
+/** Restores the backup on each node of a new cluster. */
+async function restoreFrom(t, old, backup, { nodes = 1, args = [] } = {}) {
+    const heir = Cluster.make(t, { nodes, edges: 0, providerUrl: old.providerUrl, env: old.env });
     await heir.init();
     copyFileSync(join(old.dir, 'operator.token'), join(heir.dir, 'operator.token'));
     for (let n = 1; n <= nodes; n++) {
-        heir.bin = bins[n];
         const { status, stderr } = await heir.ledger('restore', n, '--from', backup, ...args);
         assert.equal(status, 0, stderr);
         heir.started.add(n);
     }
-    heir.bin = undefined;
     return heir;
 }
 
@@ -97,18 +95,13 @@ test('F94_audits_and_status_name_each_restore_with_its_silence', async (t) => {
     assert.match(daily.stdout, /^ {2}restore +the log is silent from .* to .*\n {2}survivor +the log is silent/m);
 });
 
-test('F94_a_restore_below_the_level_is_named_after_the_upgrade', async (t) => {
-    const bin = oldPrograms('11b6b659');
-    const old = await Cluster.start(t, { nodes: 1, edges: 0, bin });
-    const { org } = await Tenant.create(old, 'acme');
-    const backup = await depositAndBackUp(old, org, '1');
-    await old.stop();
-    const heir = await restoreFrom(t, old, backup, { nodes: 3, bins: { 2: bin } });
+test('F94_the_restore_of_a_backup_below_level_16_is_named', async (t) => {
+    const { cluster: old, stored } = await openFixture(t, '11b6b659');
+    const backup = join(old.dir, 'backup');
+    const heir = await restoreFrom(t, old, backup, { nodes: 3 });
     await heir.startAll();
-    await heir.ctl('status', '--strict', '--wait', '25');
-    await heir.ctl('cluster', 'upgrade');
-    const { restores } = await audit(await depositAndBackUp(heir, org, '2'));
-    assert.deepEqual(restores.map(({ kind, index }) => [kind, index]), [['restore', (await audit(backup)).applied.index + 1]]);
+    const { restores } = await audit(await depositAndBackUp(heir, stored.orgs.acme, '2'));
+    assert.deepEqual(restores.map(({ kind, index }) => [kind, index]), [['restore', stored.head.index + 1]]);
     const status = await nodesAgree(heir);
     assert.deepEqual([status.chains_agree, status.restores, status.restores_unlisted], [true, [], 1]);
 });

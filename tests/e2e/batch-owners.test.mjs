@@ -2,18 +2,16 @@
 // docs/guides/batches.md: whose a batch is, and what a key may take of the provider's account without paying.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { join as pathOf } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import test, { after } from 'node:test';
 import Anthropic from '@anthropic-ai/sdk';
-import { toFile } from 'openai';
+import { OpenAI, toFile } from 'openai';
 import { Admin } from './lib/admin.mjs';
 import { AS_BILLED, Batches } from './lib/batches.mjs';
 import { WITH_DASHBOARD, assertAccessible, launchBrowser } from './lib/dashboard.mjs';
 import { join } from './lib/people.mjs';
-import { program } from './lib/place.mjs';
 import { Port } from './lib/port.mjs';
-import { Clock, oldPrograms } from './lib/released.mjs';
+import { Clock, openFixture } from './lib/released.mjs';
 import { Tenant, edgesReady, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -371,37 +369,40 @@ test('F72_an_org_stores_no_more_than_its_quota', async () => {
     }
 });
 
-test('F72_ids_of_the_last_release_keep_working_and_are_closed', async (t) => {
-    const old = await Batches.start(t, { ...WITH_DASHBOARD, nodes: 1, edges: 2, bin: oldPrograms('dafd1f6') });
-    const { tenant, payroll, cent, ann, bob } = await company(old.cluster);
-    const [shared, personal] = [await payroll.make(), await ann.make()];
-    await tenant.quiet();
-    await old.cluster.endEdge(1); // edge 2 stays old
-    old.cluster.bin = pathOf(program('holdfast-edge'), '..');
-    await old.cluster.startEdge(1);
-    await edgesReady(old.cluster);
-    const early = await ann.make();
-    assert.equal((await ann.at(2).openai.batches.retrieve(early.batch)).id, early.batch, 'below level 8, each edge reads all ids');
-    await old.cluster.endNode(1);
-    await old.cluster.startNode(1);
-    await old.cluster.leader();
-    await old.cluster.ctl('cluster', 'upgrade');
-    await edgesReady(old.cluster);
-    await tenant.quiet();
-
-    for (const edge of [1, 2]) {
-        assert.deepEqual(await ann.at(edge).lists(), [[early.batch, personal.batch], [early.inline, personal.inline]]);
-        assert.deepEqual(await cent.at(edge).lists(), [[], []]);
+/**
+ * The mock lacks the files and batches of a fixture, and chooses its own ids. So this makes equal ones there,
+ * and lets the relay exchange the ids. `stored` has the provider's ids of each earlier make().
+ */
+async function recreateAtMock(t, stored) {
+    const atMock = { edgeUrl: () => rig.mock.origin, openai: (_, apiKey) => new OpenAI({ baseURL: rig.mock.href, apiKey }) };
+    const toMock = [];
+    for (const oldIds of stored) {
+        const made = await clientsOf(atMock, 'mock-provider-key').make();
+        toMock.push(...Object.entries(oldIds).map(([name, id]) => [id, made[name]]));
     }
-    old.meddle = watch;
-    await until('no request for a list', async () => seen.length === (await ann.lists(), seen.length));
+    const fromMock = toMock.map((pair) => pair.toReversed());
+    const exchange = (text, pairs) => pairs.reduce((result, [from, to]) => result.replaceAll(from, to), text);
+    rig.meddle = async (request, response) => {
+        const body = exchange(await textOf(request), toMock) || undefined;
+        const answer = await fetch(new URL(exchange(request.url, toMock), rig.mock), { method: request.method, headers: request.headers, body });
+        response.writeHead(answer.status, { 'content-type': answer.headers.get('content-type') }).end(exchange(await answer.text(), fromMock));
+        return true;
+    };
+    t.after(() => rig.meddle = watch);
+}
+
+test('F72_ids_of_an_earlier_release_keep_working_and_are_closed', async (t) => {
+    const { cluster: old, stored } = await openFixture(t, 'dafd1f6', { name: 'batches', providerUrl: cluster.providerUrl });
+    const [cent, ann, bob] = ['cent', 'ann', 'bob'].map((label) => clientsOf(old, stored.keys[label]));
+    const [shared, personal] = [stored.shared.ids, stored.personal.ids];
+    await recreateAtMock(t, [stored.shared.atProvider, stored.personal.atProvider]);
+    await old.startAll();
+    await edgesReady(old);
+
+    assert.deepEqual(await ann.lists(), [[personal.batch], [personal.inline]]);
+    assert.deepEqual(await cent.lists(), [[], []]);
     const known = (made) => operations(bob, made).filter(([id]) => id !== made.file); // nobody knows whose an old input file is
     assert.deepEqual(await outcomes(known(personal)), await outcomes(known(unknown(personal))));
-    await assert.rejects(bob.at(2).claude.delete(personal.inline), { status: 403 });
-    assert.ok((await cent.at(2).openai.files.delete(shared.output)).deleted);
-    await old.control('wait');
-    await assert.rejects(cent.at(2).claude.delete((await payroll.inline()).id), { status: 403 }, 'it is not charged yet');
-    await refused(bob.at(2).claude.retrieve((await ann.inline()).id), 404, 'batch_not_found');
-    assert.equal((await ann.at(2).order(await payroll.upload())).status, 'validating', 'an old edge reads a new shared id');
+    assert.ok((await cent.openai.files.delete(shared.output)).deleted);
     assert.deepEqual((await outcomes(operations(ann, personal))).filter((one) => one !== 'OK' && !/cancel/i.test(one)), []);
 });

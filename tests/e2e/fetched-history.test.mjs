@@ -11,13 +11,12 @@ import { Shim } from '../chaos/lib/shim.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
 import { temporary } from './lib/place.mjs';
-import { oldPrograms } from './lib/released.mjs';
+import { openFixture } from './lib/released.mjs';
 import { Tenant, dollars, importPrices, nodesAgree, priced } from './lib/tenant.mjs';
 import { until, within } from './lib/wait.mjs';
 
 const PRICE = 1_500_000;
 const NODES = [1, 2, 3];
-const old = oldPrograms('c5cb549');
 
 async function succeeds(command) {
     const answer = await command;
@@ -37,22 +36,17 @@ async function replace(cluster, n) {
     await cluster.startNode(n);
 }
 
-async function upgrade(cluster, n) {
+async function restart(cluster, n) {
     await cluster.endNode(n);
-    cluster.bin = undefined;
     await cluster.startNode(n);
 }
 
-/** The last release seeds these nodes, and so they lack the history. */
-async function seededByOld(t, nodes) {
-    const cluster = await Cluster.start(t, { edges: 0, bin: old });
-    for (const n of nodes) {
-        await cluster.ctl('org', 'create', '--name', `before-${n}`);
-        await replace(cluster, n);
-        await nodesAgree(cluster);
-    }
-    await cluster.ctl('org', 'create', '--name', 'after');
-    return cluster;
+/** A stopped cluster of 0.12.0, whose seeded nodes lack the history. */
+const seededByOld = async (t, name) => (await openFixture(t, '671ea86', { name })).cluster;
+
+async function startNodes(cluster) {
+    await Promise.all(NODES.map((n) => cluster.startNode(n)));
+    await cluster.leader();
 }
 
 test('F87_the_history_outlives_three_replacements_under_calls_and_a_restore', async (t) => {
@@ -129,12 +123,12 @@ test('F87_nodes_without_room_for_the_history_vote_and_status_names_the_only_copy
 });
 
 test('F94_under_a_retention_status_says_how_to_copy_the_only_log', async (t) => {
-    const cluster = await seededByOld(t, [2, 3]);
+    const cluster = await seededByOld(t, 'two-seeded');
     configure(cluster, 1, '[log]\narchive = archive-1');
     for (const n of NODES) {
         configure(cluster, n, '[log]\nkeep_hours = 72\ntrim_unarchived = true');
-        await upgrade(cluster, n);
     }
+    await startNodes(cluster);
     const chosen = await cluster.ctl('status', '--strict', '--wait', '25');
     const line = `Only node 1 has the log entries 1 to ${chosen.nodes[1].first_index - 1}.`;
     assert.deepEqual(warnings(chosen), [], 'the others are set to keep no copy');
@@ -142,7 +136,7 @@ test('F94_under_a_retention_status_says_how_to_copy_the_only_log', async (t) => 
     assert.deepEqual([status, warnings(json)], [4, [line]]);
 
     configure(cluster, 2, '[log]\narchive = archive-2');
-    await upgrade(cluster, 2);
+    await restart(cluster, 2);
     const wanted = await until('a warning', async () => (await cluster.ctl('status', '--wait', '25')).attention.find(({ kind }) => kind === 'history'));
     assert.equal(wanted.text, line);
     assert.match(wanted.advice, /^Back up node 1, and copy the backup's 'log' directory to the machine of node 2\./);
@@ -162,25 +156,18 @@ test('F94_under_a_retention_status_says_how_to_copy_the_only_log', async (t) => 
     assert.equal((await fetched(cluster)).history_copies, 2);
 });
 
-test('F87_a_node_that_the_last_release_seeded_fetches_from_that_release', async (t) => {
-    const cluster = await seededByOld(t, [2, 3]);
+test('F87_nodes_that_an_earlier_release_seeded_fetch_the_history', async (t) => {
+    const cluster = await seededByOld(t, 'two-seeded');
     assert.equal((await cluster.replay(3)).status, 2);
-    await upgrade(cluster, 3);
+    await startNodes(cluster);
     const status = await fetched(cluster);
-    assert.deepEqual([firsts(status), warnings(status)], [[undefined, undefined, 1], []]);
-
-    cluster.bin = old; // The last release also reads and runs on the longer log.
+    assert.deepEqual([firsts(status), warnings(status)], [[1, 1, 1], []]);
     await succeeds(cluster.replay(3));
-    await cluster.endNode(3);
-    await cluster.startNode(3);
-    await nodesAgree(cluster);
 });
 
 test('F87_history_that_was_lost_before_the_upgrade_needs_no_attention', async (t) => {
-    const cluster = await seededByOld(t, NODES);
-    for (const n of NODES) {
-        await upgrade(cluster, n);
-    }
+    const cluster = await seededByOld(t, 'all-seeded');
+    await startNodes(cluster);
     const status = await fetched(cluster);
     assert.ok(status.history_first > 1);
     assert.deepEqual([status.history_copies, warnings(status)], [3, []]);

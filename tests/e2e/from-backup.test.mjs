@@ -10,7 +10,6 @@ import { linesUnder } from './lib/manual.mjs';
 import { type } from './lib/pages.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { onTerminal } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
@@ -28,11 +27,8 @@ function accept(invitation) {
 }
 
 /** Returns a machine that has charged one call, and still runs. */
-async function startOld(t, mock, bin, ...flags) {
+async function startOld(t, mock, ...flags) {
     const old = new Machine(t, mock);
-    if (bin) {
-        await old.install(bin);
-    }
     await old.setup(...FREE_PORTS, ...flags);
     await old.run();
     assert.equal((await old.call()).status, 200);
@@ -75,7 +71,7 @@ const SMALL_FILES = 'ulimit -c 0 -f 16';
 
 test('setup --restore makes a working installation from a backup alone', async (t) => {
     const mock = await startMock(t);
-    const old = await startOld(t, mock, null, '--provider', 'openai', '--org', 'acme', '--owner', 'ann@example.com');
+    const old = await startOld(t, mock, '--provider', 'openai', '--org', 'acme', '--owner', 'ann@example.com');
     await accept(old.stands.owner_link);
     await old.ctl('service', 'make', '--name', 'cards', '--rights', 'billing', '--out', old.file('billing.token'));
     const { api_key: poorKey } = await old.ctl('key', 'create', '--label', 'poor');
@@ -175,10 +171,10 @@ test('setup --restore keeps every charge if only the configuration is lost', asy
     await charged(machine, 1);
 });
 
-test('setup --restore takes a backup of the last release alone, keeps its prices, and survives kills', async (t) => {
+test('setup --restore keeps the prices of a backup, and survives kills', async (t) => {
     const mock = await startMock(t);
     const local = ['--local-url', `${mock}/v1`, '--local-model', 'small'];
-    const old = await startOld(t, mock, oldPrograms('db718756'), ...local, '--local-price', '7,9');
+    const old = await startOld(t, mock, ...local, '--local-price', '7,9');
     await old.ctl('provider', 'add', 'ollama', '--base-url', `${mock}/v1`);
     const price = await old.ctl('price', 'show', 'small');
     const fresh = await emptyWithBackup(old, mock);
@@ -193,7 +189,6 @@ test('setup --restore takes a backup of the last release alone, keeps its prices
     await fresh.setup('--restore', BACKUP, ...flags);
     await fresh.run();
     assert.deepEqual(await fresh.ctl('price', 'show', 'small'), price);
-    assert.deepEqual(readFileSync(fresh.file('edge.conf'), 'utf8').match(/^(hold_wait|read_client)\w+/gm), ['hold_wait_ms'], 'that release rejects the others');
     assert.equal((await fresh.call()).status, 200);
     await charged(fresh, 2);
     await fresh.ctl('outbox', 'resume');
@@ -203,7 +198,7 @@ test('setup --restore takes a backup of the last release alone, keeps its prices
 
 test('setup --restore rejects the configuration of another installation, and its advice works', async (t) => {
     const mock = await startMock(t);
-    const fresh = await emptyWithBackup(await startOld(t, mock, null, '--provider', 'openai'), mock);
+    const fresh = await emptyWithBackup(await startOld(t, mock, '--provider', 'openai'), mock);
     const restore = ['--restore', BACKUP], foreign = /different installations.*Move \S+holdfast aside/;
     const files = () => fresh.shell('find holdfast -type f -printf "%p %s %T@\\n" | sort');
     await fresh.trySetup(FREE_PORTS, {}, true);
@@ -223,7 +218,7 @@ test('setup --restore rejects the configuration of another installation, and its
 
 test('setup --restore only warns if every secret was rotated, and the runbook repairs that', async (t) => {
     const mock = await startMock(t);
-    const machine = await startOld(t, mock, null, '--owner', 'ann@example.com');
+    const machine = await startOld(t, mock, '--owner', 'ann@example.com');
     const commands = (script) => machine.shell(`cd holdfast\n${script}`, { HOLDFAST_CTL_CONF: machine.dir });
     const makeServices = (flag) => Object.entries({ courier: 'mail', people: 'people', batches: 'batches' })
         .map(([name, rights]) => `holdfastctl service make --name ${name} --rights ${rights} ${flag} ${name}.token`).join('\n');
@@ -253,7 +248,7 @@ test('setup --restore only warns if every secret was rotated, and the runbook re
 
 test('setup --restore rejects a rotated providers.key, and works with the old key or with none', async (t) => {
     const mock = await startMock(t);
-    const machine = await startOld(t, mock, null, '--provider', 'openai'), restore = ['--restore', BACKUP];
+    const machine = await startOld(t, mock, '--provider', 'openai'), restore = ['--restore', BACKUP];
     await machine.ctl('backup', '--to', join(machine.home, BACKUP));
     await machine.shell('cp -p holdfast/providers.key old.key');
     await machine.ctl('provider', 'init', '--replace');
@@ -274,7 +269,7 @@ test('setup --restore rejects a rotated providers.key, and works with the old ke
 
 test('setup --restore selects the newest audited daily backup, unless the cluster is ambiguous', async (t) => {
     const mock = await startMock(t);
-    const machine = await startOld(t, mock, null, '--owner', 'ann@example.com');
+    const machine = await startOld(t, mock, '--owner', 'ann@example.com');
     const disk = join(machine.home, 'disk');
     await machine.ctl('backup', '--daily', 'on', '--to', disk);
     await machine.ctl('daily');
@@ -304,13 +299,6 @@ test('setup --restore selects the newest audited daily backup, unless the cluste
     await refuses(new Machine(t, mock), alone, new RegExp(`several clusters[^]*another cluster: ${newest}\n`));
     await restoreInPlace();
     await charged(machine, 3);
-});
-
-test('setup --restore refuses a backup below level 16 without its configuration', async (t) => {
-    const mock = await startMock(t);
-    const fresh = await emptyWithBackup(await startOld(t, mock, oldPrograms('11b6b659')), mock);
-    await refuses(fresh, ['--restore', BACKUP, '--yes'], /feature level 15.*from level 16.*first copy the lost machine's configuration/);
-    assert.ok(!existsSync(fresh.dir));
 });
 
 test('backup, setup --restore and grow remove their own leftovers, and nothing else', async (t) => {

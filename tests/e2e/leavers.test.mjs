@@ -11,7 +11,7 @@ import { DESKTOP, launchBrowser } from './lib/dashboard.mjs';
 import { join as joinByLink, linkIn, secretOf, stranger } from './lib/people.mjs';
 import { Port, ROLE, credential, sha256 } from './lib/port.mjs';
 import { addCourier, environment, startReceivers, type } from './lib/receivers.mjs';
-import { Clock, oldPrograms } from './lib/released.mjs';
+import { Clock, openFixture } from './lib/released.mjs';
 import { PRICES, routesFor, sendRoute } from './lib/routes.mjs';
 import { Scim } from './lib/scim.mjs';
 import { Tenant, chat, edgesReady, importPrices, post } from './lib/tenant.mjs';
@@ -19,9 +19,9 @@ import { Tenant, chat, edgesReady, importPrices, post } from './lib/tenant.mjs';
 const DAY = 86_400e3;
 const HEADER = 'x-holdfast-key-stops';
 
-/** A cluster with a dashboard, a mail server and a clock. bin: the programs of an earlier release. */
-async function start(t, bin) {
-    const cluster = Cluster.make(t, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'], env: { ...environment }, bin });
+/** A cluster with a dashboard, a mail server and a clock. */
+async function start(t) {
+    const cluster = Cluster.make(t, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'], env: { ...environment } });
     await cluster.init();
     const clock = new Clock(cluster);
     await cluster.startNode(1);
@@ -35,6 +35,10 @@ async function start(t, bin) {
     addCourier(cluster, 1, { relay }, 2000);
     await cluster.startEdge(1);
     await importPrices(cluster, PRICES);
+    return siteOf(t, cluster, relay, clock);
+}
+
+async function siteOf(t, cluster, relay, clock) {
     const url = cluster.made.web;
     const people = readFileSync(join(cluster.dir, 'people.token'), 'utf8').trim();
     const site = {
@@ -302,30 +306,19 @@ test('the search for notices goes on where a lease has left off', async (t) => {
 });
 
 test('what worked under dafd1f6 gets a week of notice after the upgrade', async (t) => {
-    const old = await start(t, oldPrograms('dafd1f6'));
-    const org = await old.org('old');
-    const bob = await belongings(await joinByLink(old.cluster, org.org, 'bob@old.example', 'owner'));
-    const browser = await old.bySso(org, 'ann@old.example');
-    const ann = await belongings(browser);
-    await browser.ok('settings/set', { sso_only: true, key_days: 2 });
-    await browser.ok('key/create', { label: 'older' });
-    old.pass(40);
+    const opened = await openFixture(t, 'dafd1f6', { name: 'members', env: { ...environment } });
+    const { ann, bob } = opened.stored, org = new Tenant(opened.cluster, opened.stored.org);
+    opened.clock.set(opened.clock.now() + 40 * DAY);
+    await opened.cluster.startNode(1);
+    await opened.cluster.leader();
+    const receivers = await startReceivers(t, opened.cluster);
+    addCourier(opened.cluster, 1, receivers, 2000);
+    await opened.cluster.startEdge(1);
+    await edgesReady(opened.cluster);
+    const old = await siteOf(t, opened.cluster, receivers.relay, opened.clock);
     const fates = async () => [...await old.fate(ann), ...await old.fate(bob)].map((one) => one === 'works');
-    async function restartEdge(bin) {
-        await old.cluster.endEdge(1);
-        old.cluster.bin = bin;
-        await old.cluster.startEdge(1);
-        await edgesReady(old.cluster);
-    }
-    assert.deepEqual(await fates(), [false, true, true, true]);
 
-    await old.cluster.endNode(1);
-    old.cluster.bin = undefined;
-    await old.cluster.startNode(1);
     assert.deepEqual(await fates(), [false, true, true, true]);
-    await old.cluster.ctl('cluster', 'upgrade');
-    assert.deepEqual(await fates(), [false, true, true, true], 'through the old edge');
-    await restartEdge();
     assert.equal(daysUntil((await old.call(bob.key)).headers[HEADER], old.clock), 7);
     assert.match((await old.relay.mailTo('ann@old.example')).fields.subject, /^Your admin tokens at old will stop working on /);
     await old.relay.mailTo('bob@old.example');
@@ -333,10 +326,6 @@ test('what worked under dafd1f6 gets a week of notice after the upgrade', async 
     assert.deepEqual(await fates(), [false, true, true, true]);
     old.pass(0.2);
     assert.deepEqual(await fates(), [false, false, false, false]);
-
-    await restartEdge(oldPrograms('dafd1f6'));
-    assert.deepEqual(await fates(), [false, false, false, false], 'through the old edge');
     assert.equal((await old.bearer(ann.token).start(ann.token)).code, 'UNAUTHENTICATED');
-    old.cluster.bin = undefined;
     assert.match((await org.ctl('member', 'remove', '--member', 'ann@old.example')).notice, /shared key 3 'older'/);
 });

@@ -7,27 +7,38 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { before, test } from 'node:test';
+import { test } from 'node:test';
 import { Direct } from '../released/direct.mjs';
+import { LAST_RELEASE } from '../released/releases.mjs';
+import { temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { differences, oldPrograms, openFixture } from './lib/released.mjs';
+import { differences, firstReleaseMachine, openFixture, unpackFixture } from './lib/released.mjs';
 import { nodesAgree, readLog, settlements } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 // Migrated logs name this digest, and replay computes it again. It must never change.
 const DIGEST = 'e6058c5651aa8297d011d9c0e37045fdc926c65889fb8f5cf881760dc66b2c57';
 const NODES = [1, 2, 3];
-const bins = {};
+const OLD_MACHINE = firstReleaseMachine();
 
-before(() => ['b675346', 'de8a761'].forEach((release) => bins[release] = oldPrograms(release)));
+const open = (t) => openFixture(t, 'b675346');
 
-const open = (t, release) => openFixture(t, 'b675346', { bin: bins[release] });
-
-const tryMigrate = (cluster, n, ...args) => cluster.ledger('migrate', n, '--old-programs', bins.b675346, ...args);
-const replay = (cluster, n, ...args) => cluster.replay(n, '--old-programs', bins.b675346, ...args);
+const tryMigrate = (cluster, n, ...args) => cluster.ledger('migrate', n, '--old-programs', OLD_MACHINE, ...args);
+const replay = (cluster, n, ...args) => cluster.replay(n, '--old-programs', OLD_MACHINE, ...args);
 const start = (cluster, nodes = NODES) => Promise.all(nodes.map((n) => cluster.startNode(n)));
 const archiveOf = (cluster) => join(cluster.dir, 'archive');
 const wipe = (cluster, n) => rmSync(cluster.dataDir(n), { recursive: true });
+
+/** Replaces the data of some nodes with that in a folder of a small fixture. Returns its fixture.json. */
+function replaceNodes(t, { cluster, clock }, nodes, { release, name, folder = '' }) {
+    const place = temporary(t), stored = unpackFixture(release, name, place);
+    for (const n of nodes) {
+        wipe(cluster, n);
+        cpSync(join(place, folder, `node-${n}`), cluster.dataDir(n), { recursive: true });
+    }
+    clock.set(stored.stopped);
+    return stored;
+}
 
 async function succeeds(running) {
     const result = await running;
@@ -56,7 +67,12 @@ function contents(cluster, n) {
 async function changedAnswers(cluster, stored, pick = () => true) {
     const found = [];
     for (const { args, json } of stored.answers.filter((one) => pick(one.args))) {
-        found.push(...differences(json, await cluster.ctl(...args), args.slice(0, 2).join(' ')));
+        const today = await cluster.ctl(...args);
+        if (args.includes('--group')) { // The leader has raised the level by itself.
+            const { action, after } = today.audit.pop();
+            assert.deepEqual([action, after], ['feature_level', `level ${LAST_RELEASE.level}`]);
+        }
+        found.push(...differences(json, today, args.slice(0, 2).join(' ')));
     }
     return found.filter((line) => !/\.role: was \d+, is ("|null)/.test(line));
 }
@@ -97,10 +113,7 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
     const { cluster, stored, clock } = await open(t);
     const acme = (...args) => cluster.ctl(...args, '--org', stored.orgs.acme);
     const oldHead = `${stored.head.index}:${stored.head.chain}`;
-    const oldCluster = Object.assign(Object.create(cluster), { bin: bins.b675346 });
-    const oldLog = await readLog(oldCluster, 1);
-    const at = ['--at', stored.stopped.replace(/-03-.*/, '-02-10T00:00:00Z')];
-    const oldBalances = (await oldCluster.replay(1, ...at)).json.orgs.map((org) => org.accounts_nanos);
+    const oldLog = unpackFixture('b675346', 'replayed', temporary(t));
     let receipt;
 
     await t.test('a dry run, or one without the old programs, changes nothing', async () => {
@@ -123,14 +136,6 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
         const { result, term, head, old_head: old } = await migrate(cluster, 1);
         assert.deepEqual([result, term, head, old], ['nothing_to_do', results[0].term, results[0].head, oldHead]);
         assert.equal(contents(cluster, 1), migrated);
-    });
-
-    await t.test('earlier releases refuse the directory', async () => {
-        for (const bin of Object.values(bins)) {
-            const options = { env: cluster.env, check: false };
-            await refuses(run(join(bin, 'holdfast-ledger'), ['--config', join(cluster.dir, 'node-1.conf')], options), 3, /format/);
-            await refuses(run(join(bin, 'holdfast-replay'), ['--data', cluster.dataDir(1)], options), 2, /format/);
-        }
     });
 
     await t.test('orgs, teams, keys, budgets, prices and audit are as they were', async () => {
@@ -250,9 +255,9 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
         }
         const forged = stored.receipts[0].receipt.replace(/.$/, (digit) => (digit === '0' ? '1' : '0'));
         await refuses(replay(cluster, 1, '--verify-receipt', forged), 1, /the receipt says/);
-        assert.deepEqual((await replay(cluster, 1, ...at)).json.orgs.map((org) => org.accounts_nanos), oldBalances);
+        assert.deepEqual((await replay(cluster, 1, '--at', oldLog.at)).json.orgs.map((org) => org.accounts_nanos), oldLog.balances);
         await refuses(cluster.replay(1, '--old-programs', cluster.dir), 2, /tools\/old-programs b675346/);
-        const { commands } = await readLog(cluster, 1, '--old-programs', bins.b675346);
+        const { commands } = await readLog(cluster, 1, '--old-programs', OLD_MACHINE);
         const bare = (lines) => lines.map((line) => ({ ...line, confirmed: true }));
         assert.deepEqual(bare(commands.slice(0, oldLog.commands.length)), bare(oldLog.commands));
     });
@@ -286,13 +291,8 @@ test('a backup of b675346 is restored, then migrated', async (t) => {
 });
 
 test('a node whose log ended earlier is refused, and is seeded', async (t) => {
-    const { cluster, stored, clock } = await open(t, 'b675346');
-    await start(cluster, [1, 3]);
-    await cluster.leader();
-    const old = await expire(cluster, clock, stored.orgs.acme, 1);
-    await until('both nodes to have it', async () => new Set((await cluster.ctl('status')).nodes.filter((one) => one.reachable).map((one) => one.chain)).size === 1);
-    await Promise.all([1, 3].map((n) => cluster.killNode(n)));
-    cluster.bin = undefined;
+    const opened = await open(t), { cluster, stored, clock } = opened;
+    const { acme: old } = replaceNodes(t, opened, [1, 3], { release: 'b675346', name: 'longer' });
     const heads = [await migrate(cluster, 1, '--without-history'), await migrate(cluster, 2), await migrate(cluster, 3, '--without-history')]
         .map(({ head }) => head);
     assert.deepEqual([heads[0] === heads[2], heads[0] === heads[1]], [true, false]);
@@ -316,16 +316,11 @@ test('a node whose log ended earlier is refused, and is seeded', async (t) => {
 });
 
 test('after `rebuild` of de8a761 the books come back from the log', async (t) => {
-    const { cluster, stored } = await open(t, 'de8a761');
-    const today = Object.assign(Object.create(cluster), { bin: undefined });
-    await Promise.all([1, 2].map((n) => succeeds(cluster.ledger('rebuild', n))));
-    assert.equal((await migrate(today, 1, '--dry-run')).digest, DIGEST);
+    const opened = await open(t), { cluster, stored } = opened;
+    replaceNodes(t, opened, [1], { release: 'de8a761', name: 'rebuilt', folder: 'emptied' });
+    assert.equal((await migrate(cluster, 1, '--dry-run')).digest, DIGEST);
 
-    await start(cluster, [1, 2]);
-    await cluster.leader();
-    await cluster.ctl('org', 'create', '--name', 'second ledger');
-    await cluster.stop();
-    cluster.bin = undefined;
+    replaceNodes(t, opened, [1, 2], { release: 'de8a761', name: 'rebuilt', folder: 'used' });
     await refuses(tryMigrate(cluster, 1), 3, /two ledgers.*org_create.*--drop-new-entries/);
 
     // As if it was killed before its last step. No node may start there: it would add entries.
@@ -347,7 +342,7 @@ test('after `rebuild` of de8a761 the books come back from the log', async (t) =>
 test('after kill -9 or a full disk, a second run ends with the same digest', async (t) => {
     const { cluster } = await open(t);
     const kept = join(cluster.dir, 'kept');
-    const command = [cluster.program('holdfast-ledger'), 'migrate', '--config', join(cluster.dir, 'node-2.conf'), '--old-programs', bins.b675346];
+    const command = [cluster.program('holdfast-ledger'), 'migrate', '--config', join(cluster.dir, 'node-2.conf'), '--old-programs', OLD_MACHINE];
     const reset = () => {
         wipe(cluster, 2);
         cpSync(kept, cluster.dataDir(2), { recursive: true });

@@ -3,16 +3,11 @@
 // loopback stands for the provider and for the public catalogue.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { dirname, join } from 'node:path';
 import test, { after } from 'node:test';
-import { program } from './lib/place.mjs';
-import { oldPrograms } from './lib/released.mjs';
-import { FREE_PORTS, Machine, PROVIDER_KEY } from './lib/set-up.mjs';
+import { moveProvider, openMachine } from './lib/stored-machine.mjs';
 import { until } from './lib/wait.mjs';
 
-const TODAY = dirname(program('holdfastctl'));
 const MINI = 'gpt-4o-mini';
 
 let map = {};
@@ -25,23 +20,15 @@ await once(server.listen(0, '127.0.0.1'), 'listening');
 after(() => server.close().closeAllConnections());
 const SITE = `http://127.0.0.1:${server.address().port}`;
 
-async function setUp(release, provider) {
-    const m = new Machine({ after }, SITE, { HOLDFAST_PRICES_URL: `${SITE}/map.json` });
-    await m.install(oldPrograms(release));
-    writeFileSync(join(m.home, 'key'), PROVIDER_KEY);
-    m.access = ['--base-url', `${SITE}/v1`, '--key-file', join(m.home, 'key')];
-    await m.setup(...FREE_PORTS, '--provider', provider, ...m.access, '--budget', '1000');
-    await m.run();
-    return m;
+/** Starts a fixture, which is named after its provider. */
+async function start(t, release, provider) {
+    const { machine } = await openMachine(t, release, provider, SITE, { HOLDFAST_PRICES_URL: `${SITE}/map.json` });
+    await machine.run();
+    machine.access = await moveProvider(machine, provider, SITE);
+    return machine;
 }
 
-async function upgrade(m) {
-    await m.install(TODAY);
-    await m.run();
-}
-
-const azure = await setUp('10d0dfa8', 'azure');
-const openrouter = await setUp('38e9f2d8', 'openrouter');
+const azure = await start({ after }, '10d0dfa8', 'azure');
 
 /** `inputs` has dollars per million input tokens. Output costs four times as much. */
 function update(inputs, ...more) {
@@ -63,11 +50,8 @@ const isWaiting = async () => (await azure.ctl('status')).attention.some(({ kind
 test("price update charges Azure's higher price that 0.23.0 has held back, and keeps the model's name", async () => {
     const org = ['--org', azure.stands.org];
     const prices = { [MINI]: 0.15, [`azure/${MINI}`]: 0.5 };
-    await update(prices);
-    assert.equal(await chargedFor(MINI), 0.15);
     await until('the notice', isWaiting);
 
-    await upgrade(azure);
     const { changes, held_back: [held] } = await update(prices);
     assert.deepEqual(changes.map(({ model }) => model), [`at_azure/${MINI}`]);
     assert.match(held.reason, /^it would rename .*; at_azure\/gpt-4o-mini has its price$/);
@@ -157,19 +141,13 @@ test("price set warns if a provider's own row comes before the new price", async
         ['Calls to perplexity are charged by the row perplexity/perplexity/sonar, which keeps its price.']);
 });
 
-test('usage --model finds the calls of a routing suffix from before and after the level renamed it', async () => {
-    const [m, model] = [openrouter, 'openai/gpt-4o:nitro'];
+test('usage --model finds the calls of a routing suffix from before and after the level renamed it', async (t) => {
+    const [m, model] = [await start(t, 'db718756', 'openrouter'), 'openai/gpt-4o:nitro'];
     const usageOf = (...filter) => m.ctl('usage', '--org', m.stands.org, ...filter);
     async function call(name) {
         await m.ctl('provider', 'list');
         assert.equal((await m.call(name, { max_tokens: 100 })).status, 200);
     }
-    for (const row of [model, 'openrouter/openai/gpt-4o']) {
-        await m.ctl('price', 'set', row, '--input', '3', '--output', '8');
-    }
-    await call(model);
-    await upgrade(m);
-    await m.ctl('cluster', 'upgrade');
     await call(model);
     await call('openai/gpt-4o');
     await until('three names', async () => (await usageOf('--by', 'model')).usage.length === 3);

@@ -6,14 +6,12 @@ import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
-import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
+import { PROVIDER_KEY, startMock } from './lib/set-up.mjs';
+import { openMachine } from './lib/stored-machine.mjs';
 import { until } from './lib/wait.mjs';
 
 const first = await startMock({ after }, '--api-key', PROVIDER_KEY), second = await startMock({ after });
-const m = new Machine({ after }, first);
-m.stands = (await run(join(oldPrograms('671ea86'), 'holdfastctl'), ['setup', '--dir', m.dir, '--json', ...FREE_PORTS], { env: m.env, deadlineMs: 90_000 })).json;
-m.key = m.stands.api_key;
+const { machine: m } = await openMachine({ after }, '671ea86', 'openai', first);
 const keeper = await m.run();
 writeFileSync(join(m.home, 'second.key'), 'sk-of-the-second-account');
 const KEY = ['--key-file', join(m.home, 'second.key')], SECOND = ['--base-url', `${second}/v1`, ...KEY];

@@ -11,11 +11,10 @@ import { Shim } from '../chaos/lib/shim.mjs';
 import { SEGMENT_BYTES, damageLateSegment, linesOf, namesInLog, repaired, segmentsOf } from './lib/long-log.mjs';
 import { program, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
+import { openFixture } from './lib/released.mjs';
 import { until, within } from './lib/wait.mjs';
 
 const ROOM_BYTES = 3 * SEGMENT_BYTES;
-const COPIES_ALL_SEGMENTS = '10d0dfa8'; // 0.23.0
 const canMount = spawnSync('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', '/mnt']).status === 0;
 
 /** Puts a file system with the files of $SAVED and $ROOM free bytes on $0, and runs the other arguments. */
@@ -75,14 +74,27 @@ test('a power cut in each step of a repair loses nothing', async (t) => {
     assert.equal((await cluster.replay(1)).status, 0);
 });
 
+test('a node takes over the segments that 0.23.0 has set aside, and repairs its log with them', async (t) => {
+    const { cluster } = await openFixture(t, '10d0dfa8', { name: 'damaged' }), data = cluster.dataDir(1);
+    const keptAndDamaged = () => [namesInLog(data, /^kept-/).length, namesInLog(data, /^damaged-/).length];
+    assert.deepEqual(keptAndDamaged(), [0, 4]);
+    await cluster.startAll();
+    assert.deepEqual(keptAndDamaged(), [3, 1]);
+
+    await cluster.endNode(1);
+    appendFileSync(join(cluster.dir, 'node-1.conf'), '[log]\narchive = sound-log\n');
+    await cluster.startAll();
+    await repaired(cluster);
+    assert.deepEqual(keptAndDamaged(), [0, 1]);
+    assert.equal((await cluster.replay(1)).status, 0);
+});
+
 test('the sound segments wait for a copy of the damaged one', async (t) => {
-    const old = oldPrograms(COPIES_ALL_SEGMENTS);
-    const { daily, cluster, data, backup } = await damageLateSegment(t, 5, { bin: old });
+    const { daily, cluster, data, backup } = await damageLateSegment(t, 5);
     const shim = new Shim(temporary(t), 'disk'), away = `${backup}.away`;
     const damaged = Number(namesInLog(data, /^\d+$/).at(-2));
-    const restart = async (bin) => {
+    const restart = async () => {
         await cluster.endNode(1);
-        cluster.bin = bin;
         await cluster.startNode(1);
         await cluster.leader();
     };
@@ -90,13 +102,11 @@ test('the sound segments wait for a copy of the damaged one', async (t) => {
     cluster.launch = () => ({ env: shim.env });
     await cluster.startNode(1);
 
-    await t.test('the node takes over the segments that 0.23.0 has set aside, and 0.23.0 still starts', async () => {
-        assert.equal(namesInLog(data, /^damaged-/).length, 4);
-        await restart(undefined);
-        assert.deepEqual([namesInLog(data, /^kept-/).length, namesInLog(data, /^damaged-/).length], [3, 1]);
-        await restart(old);
+    await t.test('the node keeps them across a restart', async () => {
+        await cluster.leader();
         await daily.work();
-        await restart(undefined);
+        await restart();
+        assert.deepEqual([namesInLog(data, /^kept-/).length, namesInLog(data, /^damaged-/).length], [3, 1]);
         assert.match((await linesOf(cluster, 'damage'))[0].advice, /If there is none, accept the gap/);
     });
     await t.test('replay reads them, and names the damage', async () => {
@@ -120,7 +130,7 @@ test('the sound segments wait for a copy of the damaged one', async (t) => {
     await t.test('status does not advise accepting the gap if only space is lacking', async () => {
         shim.free(10 * SEGMENT_BYTES);
         renameSync(away, backup);
-        await restart(undefined);
+        await restart();
         await until('the cause', async () => (await linesOf(cluster, 'history')).some(({ text }) => /must stay free/.test(text)));
         assert.match((await linesOf(cluster, 'damage'))[0].advice, /has found a copy/);
         renameSync(backup, away);
@@ -130,7 +140,7 @@ test('the sound segments wait for a copy of the damaged one', async (t) => {
         await daily.day({ args: ['--clear-drift'] });
         assert.match((await cluster.replay(1)).json.cause, /damaged segment/);
         appendFileSync(daily.conf(), `[log]\narchive = ${join(away, 'log')}\n`);
-        await restart(undefined);
+        await restart();
         await until('the whole log', () => namesInLog(data, /^kept-/).length === 0);
         assert.equal((await daily.day()).assumed, 0);
         assert.equal((await cluster.replay(1)).status, 0);

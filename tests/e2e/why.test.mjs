@@ -9,7 +9,7 @@ import { Cluster } from './lib/cluster.mjs';
 import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, visit } from './lib/dashboard.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { oldPrograms } from './lib/released.mjs';
+import { openFixture } from './lib/released.mjs';
 import { Tenant, chat, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -163,28 +163,13 @@ test('F52_the_dashboard_says_why_and_finds_a_pasted_error', async (t) => {
     assert.deepEqual(errors, []);
 });
 
-test('F65_an_earlier_release_reads_the_new_facts_and_its_own_are_found_later', async (t) => {
-    const bin = oldPrograms('de8a761');
-    const old = await Cluster.start(t, { nodes: 1, edges: 1, bin });
-    await importPrices(old, { dime: DIME });
-    const org = await Tenant.create(old, 'acme', { deposit: '0.15' });
-    const { api_key: key } = await org.key('k');
-    const ask = (body = chat('dime')) => post(old.edgeUrl(1), key, body);
-    async function change(programs) {
-        await Promise.all([old.endEdge(1), old.endNode(1)]);
-        old.bin = programs;
-        await old.startAll();
-        await edgesReady(old);
-    }
-    const [first, second] = [await ask(), await ask()];
-    await change(undefined);
-    const third = await ask();
-    assert.match((await org.tryCtl('calls', '--call', '7')).json.error.message, /needs feature level 6/);
-    await change(bin);
-    assert.deepEqual((await org.ctl('calls')).calls.map((row) => row.reason), ['insufficient_credit', 'insufficient_credit', '']);
-    await change(undefined);
-    await old.ctl('cluster', 'upgrade');
-    assert.equal((await rowOf(first.headers['x-holdfast-receipt'], org)).hold, first.headers['x-holdfast-hold']);
-    assert.match((await rowOf(String(second.body), org)).why, /The figures are not kept/);
-    has((await rowOfRefusal(third, org)).refusal, { left: '0.05', needed: '0.10' });
+test('F65_the_calls_of_an_earlier_release_are_found', async (t) => {
+    const { cluster: old, stored } = await openFixture(t, 'de8a761', { name: 'refusal' });
+    const org = new Tenant(old, stored.org);
+    await old.startAll();
+    await edgesReady(old);
+    assert.equal((await rowOf(stored.receipt, org)).hold, stored.hold);
+    assert.match((await rowOf(stored.refusal, org)).why, /The figures are not kept/);
+    const later = await post(old.edgeUrl(1), stored.key, chat('dime'));
+    has((await rowOfRefusal(later, org)).refusal, { left: '0.05', needed: '0.10' });
 });

@@ -6,6 +6,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Shim } from '../../chaos/lib/shim.mjs';
+import { LAST_RELEASE, RELEASES } from '../../released/releases.mjs';
 import { Cluster } from './cluster.mjs';
 import { freePorts, root } from './place.mjs';
 import { run } from './process.mjs';
@@ -21,6 +22,21 @@ export function oldPrograms(release) {
     }
     return join(root, 'build/old', release, 'bin');
 }
+
+/** Runs tools/old-programs, which builds only at its first run in a clone. Returns the folder with the programs. */
+function build(release, ...options) {
+    const built = spawnSync(join(root, 'tools/old-programs'), [...options, release], { encoding: 'utf8' });
+    if (built.status !== 0) {
+        throw new Error(`this test needs the programs of the release ${release}:\n${built.error?.message ?? built.stderr}`);
+    }
+    return join(root, 'build/old', release, 'bin');
+}
+
+/** The folder with the programs of the last release. For data of an earlier release, use a fixture. */
+export const lastReleasePrograms = () => build(LAST_RELEASE.commit);
+
+/** The folder with holdfast-machine, the state machine of the first release. */
+export const firstReleaseMachine = () => build(RELEASES[0].commit, '--machine-only');
 
 /** The date that a cluster's programs see. It runs on from where it was set. */
 export class Clock {
@@ -65,52 +81,71 @@ export function moveArchiveMark(dir, archive) {
     }
 }
 
-/** Gives every address in the configuration a free port, and the edges the cluster's provider. */
-async function movePorts(cluster) {
-    const paths = readdirSync(cluster.dir).filter((name) => name.endsWith('.conf')).map((name) => join(cluster.dir, name));
+/** Unpacks tests/released/RELEASE/NAME.tar.xz into a folder, and returns its fixture.json. */
+export function unpackFixture(release, name, dir) {
+    execFileSync('tar', ['-xJf', join(root, 'tests/released', release, `${name}.tar.xz`), '--no-same-owner', '-m', '-C', dir]);
+    return JSON.parse(readFileSync(join(dir, 'fixture.json'), 'utf8'));
+}
+
+/** Gives every address in the folder's configuration a free port, and each provider in it this URL. */
+export async function movePorts(dir, providerUrl) {
+    const paths = readdirSync(dir).filter((name) => name.endsWith('.conf')).map((name) => join(dir, name));
     const texts = paths.map((path) => readFileSync(path, 'utf8'));
     const address = /(?<== |= http:\/\/)127\.0\.0\.1:\d+/g;
     const stored = [...new Set(texts.join('\n').match(address))];
     const ports = await freePorts(stored.length);
     const moved = (old) => `127.0.0.1:${ports[stored.indexOf(old)]}`;
     paths.forEach((path, i) => writeFileSync(path,
-        texts[i].replace(address, moved).replace(/^base_url = .*$/gm, `base_url = ${cluster.providerUrl}`)));
-    const all = (name, key) => [...readFileSync(join(cluster.dir, name), 'utf8').matchAll(new RegExp(`^${key} = (\\S+)`, 'gm'))]
-        .map(([, value]) => value);
+        texts[i].replace(address, moved).replace(/^base_url = .*$/gm, `base_url = ${providerUrl}`)));
+}
+
+/** All values of a key in a configuration file. A missing file has none. */
+export function valuesOf(path, key) {
+    const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+    return [...text.matchAll(new RegExp(`^${key} = (\\S+)`, 'gm'))].map(([, value]) => value);
+}
+
+/** TLS goes by the machine's date, not by the Clock. So a fixture's certificates end one day. */
+export function certificatesHold(dir) {
+    const { validFrom, validTo } = new X509Certificate(readFileSync(join(dir, 'certs/node-1.pem')));
+    return Date.parse(validFrom) < Date.now() && Date.now() + 24 * 3600e3 < Date.parse(validTo);
+}
+
+/** Gives the cluster what `init` would have said about its folder. */
+function describe(cluster) {
+    const all = (name, key) => valuesOf(join(cluster.dir, name), key);
     cluster.made = {
         dir: cluster.dir,
         cluster: all('cluster.conf', 'uuid')[0],
         ledger: all('cluster.conf', 'client'),
-        edges: [`http://${all('edge-1.conf', 'listen')[0]}`],
+        edges: all('edge-1.conf', 'listen').slice(0, 1).map((address) => `http://${address}`),
         web: all('edge-1.conf', 'url')[0],
     };
-}
-
-/** TLS goes by the machine's date, not by the Clock. So a fixture's certificates end one day. */
-function certificatesHold(cluster) {
-    const { validFrom, validTo } = new X509Certificate(readFileSync(join(cluster.dir, 'certs/node-1.pem')));
-    return Date.parse(validFrom) < Date.now() && Date.now() + 24 * 3600e3 < Date.parse(validTo);
+    cluster.size = { nodes: cluster.made.ledger.length, edges: cluster.made.edges.length };
+    cluster.started = new Set(cluster.made.ledger.map((_, i) => i + 1));
 }
 
 /**
- * Unpacks a release's fixture into a temporary folder. Only the mock is started.
- * @param {{bin?: string, later?: string}} options bin: other programs than the build's.
+ * Unpacks a stored cluster into a temporary folder. Only the mock is started.
+ * @param {{name?: string, bin?: string, env?: object, providerUrl?: string, later?: string}} options
+ *   name: one of the release's small fixtures. bin, env, providerUrl: as for Cluster.
  *   later: the programs see this date, and get new certificates. Without it they see the moment at
  *   which the fixture was stopped, so no further hold has expired and no window has ended.
  * @returns {Promise<{cluster: Cluster, stored: object, clock: Clock}>} stored: fixture.json
  */
-export async function openFixture(t, release, { bin, later } = {}) {
-    const cluster = Cluster.make(t, { nodes: 3, edges: 1, bin });
-    execFileSync('tar', ['-xJf', join(root, 'tests/released', release, 'cluster.tar.xz'), '--no-same-owner', '-m', '-C', cluster.dir]);
-    const stored = JSON.parse(readFileSync(join(cluster.dir, 'fixture.json'), 'utf8'));
-    cluster.started = new Set([1, 2, 3]);
-    await cluster.startMock();
-    await movePorts(cluster);
+export async function openFixture(t, release, { name = 'cluster', later, ...options } = {}) {
+    const cluster = Cluster.make(t, options);
+    const stored = unpackFixture(release, name, cluster.dir);
+    if (cluster.providerUrl === undefined) {
+        await cluster.startMock();
+    }
+    await movePorts(cluster.dir, cluster.providerUrl);
+    describe(cluster);
     adoptJournals(join(cluster.dir, 'data/edge-1'));
     moveArchiveMark(cluster.dir, join(cluster.dir, 'archive'));
     const clock = new Clock(cluster);
     clock.set(later ?? stored.stopped);
-    if (later || !certificatesHold(cluster)) {
+    if (later || !certificatesHold(cluster.dir)) {
         await run(cluster.program('holdfastctl'), ['certs', 'init', '--out', join(cluster.dir, 'certs'), '--force'], { env: cluster.env });
     }
     return { cluster, stored, clock };

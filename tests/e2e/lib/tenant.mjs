@@ -3,6 +3,7 @@
 // what the ledger's own log says about them.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
+import { request as plainRequest } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { until } from './wait.mjs';
@@ -139,7 +140,8 @@ export function chat(model, { text = 'hi', metadata, ...rest } = {}) {
 export function post(url, apiKey, body, { path = '/v1/chat/completions', headers = {}, agent, onData, signal } = {}) {
     return new Promise((resolve, reject) => {
         const payload = Buffer.from(typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body));
-        const call = request(`${url}${path}`, {
+        const send = String(url).startsWith('http:') ? plainRequest : request;
+        const call = send(`${url}${path}`, {
             method: 'POST',
             agent,
             signal,
