@@ -387,6 +387,8 @@ static void put_inspection_as_json(const char *dir, const struct inspection *fou
     struct proto_text t = proto_text_over(name, sizeof name);
     proto_text_json(&t, proto_str_of(found->org_name));
     put_directory(dir);
+    if (found->has_first_format)
+        (void)printf(",\"first_format\":true");
     put_identity_as_json(found);
     if (proto_uuid_none(&found->org))
         (void)printf(",\"org\":null,\"org_name\":null");

@@ -144,6 +144,7 @@ int inspect_backup(const char *from, struct inspection *out, struct store_why *w
     const int age = format_check_copy(from, why);
     if (age == -ENOTSUP)
         return age;
+    found.has_first_format = age == -ENOEXEC;
     int rv = backup_manifest_read(from, &found.manifest, why);
     if (rv == 0)
         rv = check_state(from, &found.manifest, why);

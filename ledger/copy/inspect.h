@@ -16,7 +16,8 @@ struct inspect_fingerprint {
 
 struct inspection {
     struct backup_manifest manifest;
-    uint32_t level; /* For a backup of the first format, the fields below are zero. */
+    uint32_t level;
+    bool has_first_format; /* The backup needs `migrate`, and the fields below are zero. */
     /* The operator's own org (ledger/core/operator_org.h); none: the backup names none. */
     struct proto_uuid org;
     char org_name[PROTO_NAME_MAX + 1];

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// F87: holdfast-replay reads the backup of every release (tests/released), and begins at it. `setup` restores it.
+// F87: holdfast-replay reads the backup of every release (tests/released), and begins at it. `setup` restores it,
+// with the configuration's secrets or without them.
 import assert from 'node:assert/strict';
 import { chmodSync, copyFileSync, existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,8 +8,9 @@ import test from 'node:test';
 import { RELEASES } from '../released/releases.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { differences, oldPrograms, openFixture } from './lib/released.mjs';
+import { differences, firstReleaseMachine, openFixture } from './lib/released.mjs';
 import { FREE_PORTS, Machine } from './lib/set-up.mjs';
+import { nanos } from './lib/tenant.mjs';
 
 const [FIRST, ...LATER] = RELEASES.map(({ commit }) => commit);
 /** Auditors keep digests, so this one must never change. */
@@ -41,7 +43,7 @@ for (const release of [FIRST, ...LATER]) {
     test(`F87_the_backup_of_${release}_is_audited_and_not_changed`, async (t) => {
         const { cluster, stored: { head, replays } } = await openFixture(t, release);
         const backup = join(cluster.dir, 'backup'), before = changeTimes(backup);
-        const report = await audit(backup, '--old-programs', oldPrograms(FIRST), '--expect-head', `${head.index}:${head.chain}`);
+        const report = await audit(backup, '--old-programs', firstReleaseMachine(), '--expect-head', `${head.index}:${head.chain}`);
         assert.deepEqual(differences(replays[0].orgs, report.orgs), []);
         assert.ok(report.records > 100);
         assert.equal(report.reports.result, existsSync(join(backup, 'usage')) ? 'equal' : 'not_checked');
@@ -51,7 +53,7 @@ for (const release of [FIRST, ...LATER]) {
     test(`F93_setup_restores_the_backup_of_${release}`, async (t) => {
         const { cluster, stored } = await openFixture(t, release);
         const machine = new Machine(t, cluster.providerUrl);
-        oldPrograms(FIRST); // `migrate` finds them by itself.
+        firstReleaseMachine(); // `migrate` finds it by itself.
         await machine.setup(...FREE_PORTS);
         await machine.shell('rm -r holdfast/data/node');
         for (const name of SECRETS.filter((one) => existsSync(join(cluster.dir, one)))) {
@@ -61,7 +63,39 @@ for (const release of [FIRST, ...LATER]) {
         const listed = (await machine.ctl('org', 'list')).orgs.map((one) => one.org);
         assert.deepEqual(Object.values(stored.orgs).filter((org) => !listed.includes(org)), []);
     });
+
+    test(`setup restores the backup of ${release} without its configuration`, async (t) => {
+        const { cluster, stored: { orgs, keys, replays } } = await openFixture(t, release);
+        const machine = new Machine(t, new URL(cluster.providerUrl).origin, cluster.env); // with the fixture's date
+        const balanceOf = async (org) => (await machine.ctl('org', 'show', '--org', org)).balance_nanos;
+        firstReleaseMachine();
+        await machine.setup('--yes', '--provider', 'none', '--restore', join(cluster.dir, 'backup'), ...FREE_PORTS);
+        await machine.run();
+        const balances = new Map(replays[0].orgs.map((one) => [one.org, one.balance_nanos]));
+        for (const [name, org] of Object.entries(orgs)) {
+            assert.equal(await balanceOf(org), balances.get(org) ?? 0, name); // Replay omits an org that has only signed up.
+        }
+
+        await machine.ctl('provider', 'add', 'mock', '--preset', 'ollama', '--base-url', cluster.providerUrl, '--models', 'small');
+        machine.key = keys.globex.api_key;
+        const answer = await machine.call('small');
+        assert.equal(answer.status, 200, await answer.text());
+        const cost = nanos(answer.headers.get('x-holdfast-request-cost'));
+        assert.ok(cost > 0);
+        assert.equal(await balanceOf(orgs.globex), balances.get(orgs.globex) - cost);
+    });
 }
+
+test("setup migrates a backup that today's programs have taken of the first format", async (t) => {
+    const { cluster, stored } = await openFixture(t, FIRST);
+    const machine = new Machine(t, cluster.providerUrl);
+    firstReleaseMachine();
+    await machine.setup(...FREE_PORTS);
+    await machine.shell('rm -r holdfast/data/node');
+    copyFileSync(join(cluster.dir, 'operator.token'), machine.file('operator.token'));
+    await machine.start('setup', '--run', '--restore', await backUp(cluster, 1)).waitLine(/runs until/);
+    assert.equal((await machine.ctl('org', 'show', '--org', stored.orgs.acme)).name, 'acme');
+});
 
 for (const release of LATER) {
     test(`F87_the_nodes_and_backups_of_${release}_have_one_digest`, async (t) => {
@@ -92,7 +126,7 @@ test('F87_another_user_audits_a_read_only_backup', async (t) => {
 
 test('F87_a_migrated_log_is_audited_from_a_backup_without_the_old_rules', async (t) => {
     const { cluster } = await openFixture(t, FIRST);
-    const oldRules = ['--old-programs', oldPrograms(FIRST)];
+    const oldRules = ['--old-programs', firstReleaseMachine()];
     assert.equal((await cluster.ledger('migrate', 1, ...oldRules)).status, 0);
     const migrated = await backUp(cluster, 1), { digest } = await audit(migrated, ...oldRules);
     const later = await audit(cluster.dataDir(1), '--from-backup', migrated, '--expect-digest', digest, '--old-programs', cluster.dir);

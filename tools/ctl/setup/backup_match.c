@@ -191,6 +191,7 @@ int backup_match_check(struct setup *s)
         s->c->error[0] = '\0'; /* The restore itself decides whether the backup is usable. */
         return CTL_OK;
     }
+    s->backup.has_first_format = yyjson_mut_is_true(yyjson_mut_obj_get(facts, "first_format"));
     if (!shares_a_cluster(&installed, facts) && !shares_a_secret(s, facts))
         rv = check_unrelated(s, facts);
     if (rv == CTL_OK)

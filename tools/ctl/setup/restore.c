@@ -11,14 +11,12 @@
 
 #define NEXT_CLUSTER "restore-cluster.conf"
 #define NEXT_NODE "restore-node.conf"
-#define FIRST_VERSION "0.1.0" /* The second release had it, too. */
 #define NEW_WAY "Restore one machine without --uuid, and then run 'holdfastctl grow'"
 
 struct restore {
     struct successor next;
     const char *backup, *shared_uuid;
     int64_t taken_us; /* when the backup was made; 0: not known */
-    bool may_have_first_format;
 };
 
 /* ---- the checks ---- */
@@ -44,8 +42,6 @@ static void read_manifest(struct restore *r)
     const char *uuid = base_conf_get(manifest, "backup", "cluster");
     if (uuid && proto_uuid_parse(proto_str_of(uuid), &cluster))
         former_add(&r->next.former, &cluster);
-    const char *version = base_conf_get(manifest, "backup", "version");
-    r->may_have_first_format = version && strcmp(version, FIRST_VERSION) == 0;
     /* Copying can make the file's time later, and so can a wrong clock the time in its text. */
     if (base_conf_int(manifest, "backup", "taken_us", 0, INT64_MAX, &taken_us, why) == 0)
         r->taken_us = MIN(taken_us, changed_us(r->backup, "MANIFEST"));
@@ -225,19 +221,6 @@ static int make_successor(struct restore *r)
     return rv;
 }
 
-/* `migrate` leaves data of a later format as they are. */
-static int migrate(struct setup *s)
-{
-    if (SETUP_RUN_LEDGER(s, "node.conf", "migrate") == CTL_OK)
-        return CTL_OK;
-    return ctl_fail(
-        s->c, CTL_USAGE, "failed",
-        "the backup is restored, but not migrated: see docs/operate/migrate.md. Fix the cause, and "
-        "run this as the node's user: holdfast-ledger migrate --config %s\n"
-        "Then repeat 'setup' without --restore",
-        place_quoted(disk_path(s->place.dir, "node.conf").text).text);
-}
-
 bool setup_restore_was_interrupted(struct setup *s)
 {
     const char *dir = s->place.dir, *shared_uuid = args_text(s->a, "uuid");
@@ -272,7 +255,7 @@ int setup_restore(struct setup *s)
         rv = check_files_agree(&r);
     if (rv == CTL_OK)
         rv = make_successor(&r);
-    if (rv == CTL_OK && r.may_have_first_format)
-        rv = migrate(s);
+    if (rv == CTL_OK && s->backup.has_first_format)
+        rv = setup_migrate(s);
     return rv;
 }

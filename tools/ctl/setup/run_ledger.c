@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Runs holdfast-ledger as the service's user, for the steps that seed, back up or restore a node,
- * or inspect a backup.
+ * or inspect or migrate a backup.
  */
 #include "proto/base/check.h"
 #include "tools/ctl/host/owner.h"
@@ -57,4 +57,16 @@ int setup_inspect_backup(struct setup *s, const char *backup, yyjson_mut_val **f
     if (cause[0] == '\0')
         cause = "'holdfast-ledger inspect' has failed";
     return ctl_fail(s->c, CTL_USAGE, "failed", "%s", cause);
+}
+
+int setup_migrate(struct setup *s)
+{
+    if (SETUP_RUN_LEDGER(s, "node.conf", "migrate") == CTL_OK)
+        return CTL_OK;
+    return ctl_fail(
+        s->c, CTL_USAGE, "failed",
+        "the backup is restored, but not migrated: see docs/operate/migrate.md. Fix the cause, and "
+        "run this as the node's user: holdfast-ledger migrate --config %s\n"
+        "Then repeat 'setup' without --restore",
+        place_quoted(disk_path(s->place.dir, "node.conf").text).text);
 }

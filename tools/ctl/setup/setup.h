@@ -53,6 +53,7 @@ struct setup {
         int fd;
         bool is_borrowed; /* The service's user owns it until it returns to `owner`. */
         uid_t owner;
+        bool has_first_format; /* Set by backup_match_check. */
     } backup;
     /* The fields from here to `forwarded` are set only for a new installation. */
     struct init_plan plan;
@@ -185,6 +186,8 @@ int setup_run_ledger(struct setup *s, const char *conf, const char *const *words
     setup_run_ledger(s, conf, (const char *const[]){__VA_ARGS__, NULL})
 /* Gives the answer of `holdfast-ledger inspect`, which lives in c->doc. */
 int setup_inspect_backup(struct setup *s, const char *backup, yyjson_mut_val **facts);
+/* Migrates the node's data after the restore of a backup of the first format. It can be repeated. */
+int setup_migrate(struct setup *s);
 
 /* ---- survivor.c: makes a cluster of one from the last node of a cluster ---- */
 setup_step setup_check_survivor_flags, setup_survive;
