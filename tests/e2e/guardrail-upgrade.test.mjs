@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { Guarded } from './lib/guarded.mjs';
-import { oldPrograms } from './lib/released.mjs';
+import { lastReleasePrograms } from './lib/released.mjs';
 import { Tenant, edgesReady, importPrices, priced } from './lib/tenant.mjs';
 
 const BLOCK = ['--secrets', 'block', '--pii', 'block'];
@@ -14,7 +14,7 @@ const STORED = { secrets: 'block', pii: 'block' }; // as 0.24.0 exports it
 const notices = async ({ tenant }) => (await tenant.ctl('attention')).attention.filter(({ kind }) => kind === 'narrow_guardrail');
 
 test('F117 an existing guardrail gains places for secrets, and for personal data only by choice', async (t) => {
-    const old = oldPrograms('63c1f8ae');
+    const old = lastReleasePrograms();
     const cluster = await Cluster.start(t, { nodes: 1, edges: 1, bin: old });
     await importPrices(cluster, { tiny: priced({ input_cost_per_token: '1e-9', output_cost_per_token: '1e-9' }) });
     const make = async (name, ...options) => Guarded.create(cluster, await Tenant.create(cluster, name, { deposit: '1' }), ...options);

@@ -12,7 +12,7 @@ import { EVENTS, canHappen, drawEvent } from './lib/life/events.mjs';
 import { Life } from './lib/life/life.mjs';
 import { todaysPrograms } from './lib/life/time.mjs';
 import { root } from './lib/place.mjs';
-import { oldPrograms } from './lib/released.mjs';
+import { lastReleasePrograms } from './lib/released.mjs';
 
 const FIXED_LIVES = [
     '1:grow,backup,upgrade,replace,boot-old,boot-copy,move,cut-edge,restore,months,lose-config',
@@ -36,7 +36,7 @@ function plansOf(text) {
 function firstPrograms(seed) {
     const release = LAST_RELEASE.commit;
     if (seed % 2 === 1 && spawnSync('git', ['-C', root, 'cat-file', '-e', `${release}^{commit}`]).status === 0) {
-        return oldPrograms(release);
+        return lastReleasePrograms();
     }
     return todaysPrograms();
 }

@@ -9,7 +9,7 @@ import { TYPO, assertEdgesAreMissing, stopEdges } from './lib/life/faults.mjs';
 import { Life } from './lib/life/life.mjs';
 import { grow } from './lib/life/members.mjs';
 import { todaysPrograms } from './lib/life/time.mjs';
-import { oldPrograms } from './lib/released.mjs';
+import { lastReleasePrograms } from './lib/released.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -24,7 +24,7 @@ async function upgrade(machine) {
 
 test('F107_status_check_fails_while_a_machine_is_missing_its_edge', async (t) => {
     const life = new Life();
-    await life.begin(t, 1, oldPrograms(LAST_RELEASE.commit));
+    await life.begin(t, 1, lastReleasePrograms());
     await life.allWell();
     await grow(life);
     const [first, second, third] = life.machines;

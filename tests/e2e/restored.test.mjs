@@ -6,13 +6,12 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, copyFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { LAST_RELEASE } from '../released/releases.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { files } from './lib/programs.mjs';
-import { oldPrograms } from './lib/released.mjs';
+import { lastReleasePrograms } from './lib/released.mjs';
 import { Tenant, dollars, importPrices, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -111,7 +110,7 @@ test('F45_F40_a_damaged_usage_store_is_left_out_and_made_from_the_log', async (t
 });
 
 test('F45_F40_backups_go_both_ways_between_the_last_release_and_this_version', async (t) => {
-    const bin = oldPrograms(LAST_RELEASE.commit);
+    const bin = lastReleasePrograms();
     const old = await Cluster.start(t, { nodes: 1, edges: 1, providerUrl: cluster.providerUrl, bin });
     await importPrices(old, { flat: priced({ input_cost_per_request: dollars(7) }) });
     const tenant = await Tenant.create(old, 'old', { deposit: '1' });

@@ -9,7 +9,7 @@ import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { NEW_LEVEL, differences, oldPrograms } from './lib/released.mjs';
+import { NEW_LEVEL, differences, lastReleasePrograms } from './lib/released.mjs';
 import { Tenant, dollars, edgesReady, importPrices, nodesAgree, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -22,7 +22,7 @@ const NODES = [1, 2, 3];
 const NEW = join(program('holdfast-ledger'), '..');
 
 const running = new Map(); // node -> the folder of its program
-const OLD = oldPrograms(LAST_RELEASE.commit), oldLevel = LAST_RELEASE.level;
+const OLD = lastReleasePrograms(), oldLevel = LAST_RELEASE.level;
 const cluster = await Cluster.start({ after }, {
     nodes: 3, edges: 2, bin: OLD, mockArgs: ['--latency-ms', '3'],
     initArgs: ['--web-port', '0'], // an invitation needs the dashboard's address

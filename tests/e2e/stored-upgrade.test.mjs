@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { program } from './lib/place.mjs';
-import { oldPrograms } from './lib/released.mjs';
+import { lastReleasePrograms } from './lib/released.mjs';
 import { Client, GEMINI_IMAGE, IMAGE, holdsOf, startStored } from './lib/stored-provider.mjs';
 import { edgesReady } from './lib/tenant.mjs';
 
 const OLD = [1, 2];
 const NEW = [3, 4];
-const site = await startStored({ after }, { edges: 4, bin: oldPrograms('63c1f8ae') });
+const site = await startStored({ after }, { edges: 4, bin: lastReleasePrograms() });
 const { cluster, provider } = site;
 
 async function restartEdges(edges) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the fixture of a release with that release's programs. See README.md.
+// Makes the stored cluster of the last release with that release's programs. See README.md.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { Cluster } from '../e2e/lib/cluster.mjs';
 import { temporary } from '../e2e/lib/place.mjs';
 import { environment } from '../e2e/lib/receivers.mjs';
-import { Clock, adoptJournals, moveArchiveMark, oldPrograms } from '../e2e/lib/released.mjs';
+import { Clock, adoptJournals, lastReleasePrograms, moveArchiveMark } from '../e2e/lib/released.mjs';
 import { FLAG, nodesAgree, readLog } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { AGENT_READS } from './agents.mjs';
@@ -17,7 +17,7 @@ import { Direct } from './direct.mjs';
 import { history } from './history.mjs';
 import { LATER_READS } from './later.mjs';
 import { LEAD_READS } from './leads.mjs';
-import { RELEASES } from './releases.mjs';
+import { LAST_RELEASE } from './releases.mjs';
 import { ROUTING_READS } from './routing.mjs';
 import { SERVICE_READS } from './service.mjs';
 import { TIER_READS } from './tiers.mjs';
@@ -49,7 +49,7 @@ class World {
     }
 
     async start(release) {
-        const bin = oldPrograms(release);
+        const bin = lastReleasePrograms();
         const hasWeb = execFileSync(join(bin, 'holdfastctl'), ['init', '--help']).includes('--web-port');
         const initArgs = ['--plain-http', ...hasWeb ? ['--web-port', '0'] : []];
         this.cluster = new Cluster(temporary(), { nodes: 3, edges: 1, bin, initArgs, env: environment });
@@ -254,11 +254,7 @@ function pack(dir, file) {
     writeFileSync(file, execFileSync('xz', ['-9e'], { input: tar }));
 }
 
-const release = process.argv[2];
-if (!RELEASES.some(({ commit }) => commit === release)) {
-    console.error('usage: node tests/released/make.mjs RELEASE\n\nRELEASE is a commit in tests/released/releases.txt.');
-    process.exit(2);
-}
+const release = LAST_RELEASE.commit;
 const file = join(import.meta.dirname, release, 'cluster.tar.xz');
 if (existsSync(file)) {
     console.error(`${file} exists. A fixture is made only once.`);

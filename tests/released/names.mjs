@@ -6,7 +6,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { root, temporary } from '../e2e/lib/place.mjs';
-import { oldPrograms } from '../e2e/lib/released.mjs';
+import { lastReleasePrograms } from '../e2e/lib/released.mjs';
 import { gather } from './names/gather.mjs';
 import { Names } from './names/list.mjs';
 import { LAST_RELEASE } from './releases.mjs';
@@ -42,7 +42,7 @@ const { commit: release, version } = LAST_RELEASE;
 test(`the names of ${release}`, async (t) => {
     const source = temporary(t), earlier = Names.parse(readFileSync(LIST, 'utf8'));
     execFileSync('tar', ['-x', '-C', source], { input: execFileSync('git', ['-C', root, 'archive', release], { maxBuffer: Infinity }) });
-    const { names, failures } = await gather(t, { source, bin: oldPrograms(release), candidates: candidatesOf(source, earlier) });
+    const { names, failures } = await gather(t, { source, bin: lastReleasePrograms(), candidates: candidatesOf(source, earlier) });
     assert.deepEqual(failures, []);
     const commands = names.of('commands').filter((one) => names.places.has(`flags ${one}`) && one !== 'holdfastctl' && !SILENT.test(one));
     const run = (one) => [...names.places.keys()].some((place) => place.split(',')[0] === `json ${one}`);

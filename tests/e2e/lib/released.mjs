@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Earlier releases: their programs, built from the project's git history, and the clusters that they
-// stored (tests/released/README.md).
+// Earlier releases: the data that they have stored (tests/released/README.md), and the programs that the
+// tests build from the project's git history.
+import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
@@ -14,15 +15,6 @@ import { run } from './process.mjs';
 /** The highest feature level of today's programs. It may still be that of the last release. */
 export const NEW_LEVEL = Number(/PROTO_LEVEL_LATEST = (\d+)/.exec(readFileSync(join(root, 'proto/level.h'), 'utf8'))[1]);
 
-/** The folder with the programs of a release. The first call in a clone builds them. */
-export function oldPrograms(release) {
-    const built = spawnSync(join(root, 'tools/old-programs'), [release], { encoding: 'utf8' });
-    if (built.status !== 0) {
-        throw new Error(`this test needs the programs of the release ${release}:\n${built.error?.message ?? built.stderr}`);
-    }
-    return join(root, 'build/old', release, 'bin');
-}
-
 /** Runs tools/old-programs, which builds only at its first run in a clone. Returns the folder with the programs. */
 function build(release, ...options) {
     const built = spawnSync(join(root, 'tools/old-programs'), [...options, release], { encoding: 'utf8' });
@@ -34,6 +26,12 @@ function build(release, ...options) {
 
 /** The folder with the programs of the last release. For data of an earlier release, use a fixture. */
 export const lastReleasePrograms = () => build(LAST_RELEASE.commit);
+
+/** The same, for a test that names the release. */
+export function oldPrograms(release) {
+    assert.equal(release, LAST_RELEASE.commit, "tests run only the last release's programs");
+    return lastReleasePrograms();
+}
 
 /** The folder with holdfast-machine, the state machine of the first release. */
 export const firstReleaseMachine = () => build(RELEASES[0].commit, '--machine-only');

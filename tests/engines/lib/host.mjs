@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { linesUnder } from '../../e2e/lib/manual.mjs';
 import { root } from '../../e2e/lib/place.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
-import { oldPrograms } from '../../e2e/lib/released.mjs';
+import { lastReleasePrograms } from '../../e2e/lib/released.mjs';
 import { until } from '../../e2e/lib/wait.mjs';
 
 const DIR = join(root, 'build/engines/host');
@@ -59,7 +59,7 @@ export class Host {
         cpSync(join(images, readdirSync(images).find((name) => name.endsWith('.docker.tar'))), this.path('image.tar'));
         cpSync(join(root, 'tests/engines/host'), this.path('host'), { recursive: true });
         cpSync(join(root, FILES), this.path(FILES), { recursive: true, filter: (path) => !path.endsWith('/.env') });
-        const old = oldPrograms(RELEASE);
+        const old = lastReleasePrograms();
         for (const name of ['holdfastctl', 'holdfast-edge', 'holdfast-ledger']) {
             cpSync(join(old, name), this.path(`old/bin/${name}`));
         }

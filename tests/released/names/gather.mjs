@@ -4,7 +4,7 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../../e2e/lib/cluster.mjs';
 import { environment } from '../../e2e/lib/receivers.mjs';
-import { oldPrograms, openFixture } from '../../e2e/lib/released.mjs';
+import { firstReleaseMachine, openFixture } from '../../e2e/lib/released.mjs';
 import { Commands } from './commands.mjs';
 import { firstSections, gatherConfig, outboundSection, serviceSections } from './config.mjs';
 import { gatherDocuments } from './documents.mjs';
@@ -31,7 +31,7 @@ async function secondPart(t, commands, candidates) {
     await tour.operator();
     await tour.setUp();
     const first = (await openFixture(t, 'b675346', { bin: cluster.bin })).cluster;
-    symlinkSync(oldPrograms('b675346'), join(first.dir, 'old'));
+    symlinkSync(firstReleaseMachine(), join(first.dir, 'old'));
     await new Commands(names, first, commands.failures).program('holdfast-ledger migrate --config node-1.conf --old-programs old');
 }
 
