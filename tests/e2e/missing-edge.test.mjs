@@ -57,6 +57,7 @@ test('F107_status_check_fails_while_a_machine_is_missing_its_edge', async (t) =>
         await Promise.all(life.machines.map(upgrade));
         await until('the other edges to start', async () => linesOf(await life.allWell(second), 'missing_edge').every(({ subject }) => subject === '1'));
         await assertEdgesAreMissing(third, [first]);
+        await third.ctl('cluster', 'upgrade');
         renameSync(first.file('edge.conf'), first.file('edge.conf.off'));
         assert.deepEqual((await check(third)).attention, []);
         first.restartEdgeWith(sound);

@@ -15,7 +15,7 @@ import { pauseProvider } from './lib/paused.mjs';
 import { preloading, program } from './lib/place.mjs';
 import { Tenant, chat, importPrices, nodesAgree, post, priced } from './lib/tenant.mjs';
 import { until, within } from './lib/wait.mjs';
-import { ANY_LEVEL, COMMANDS, NONE, QUERIES, REQUEST, STATUS, Wire, bytesOf, command, decode, query, request, uuid7 } from './lib/wire.mjs';
+import { COMMANDS, NONE, QUERIES, REQUEST, STATUS, Wire, bytesOf, command, decode, query, request, uuid7 } from './lib/wire.mjs';
 
 const cluster = await Cluster.start({ after }, { nodes: 3, edges: 2 });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
@@ -211,7 +211,7 @@ test('F51_without_a_credential_nothing_is_read', async () => {
         for (const org of [NONE, victim]) {
             for (const kind of Object.keys(QUERIES)) {
                 const [[, status], [bytes]] = await wire.ask(
-                    request(cluster.made.cluster, REQUEST.query, [query(kind, { org, cred })], ANY_LEVEL));
+                    request(cluster.made.cluster, REQUEST.query, [query(kind, { org, cred })]));
                 assert.equal(status, STATUS.done);
                 const [code, , rows] = decode(bytes);
                 const namesNoOrg = kind === 'attention' && cred === NONE && org === NONE; // attention.test.mjs checks its rows

@@ -5,9 +5,9 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { LAST_RELEASE, releasesWithLevel } from '../released/releases.mjs';
-import { Admin } from './lib/admin.mjs';
+import { Port } from './lib/port.mjs';
 import { NEW_LEVEL, adoptJournals, openFixture } from './lib/released.mjs';
-import { call, changedAnswers, proveAll, start, startEdge } from './lib/stored.mjs';
+import { call, changedAnswers, isRaise, proveAll, start, startEdge } from './lib/stored.mjs';
 import { nanos, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -28,22 +28,18 @@ async function goesOn(cluster, { keys, orgs }) {
     assert.equal(again.json.error.code, 'REFERENCE_USED');
 }
 
-/** The stored tokens have the rights of their roles, also in a session of the dashboard. */
-async function tokensKeepTheirRights(cluster, { tokens }) {
-    const web = new Admin(cluster.made.web);
-    const statusesOf = async (who, name) => [
-        (await who.send('audit?format=csv')).status,
-        (await who.send('team/create', { name })).status,
-        (await who.send('deposit', { amount: '1' })).status,
-    ];
-    assert.deepEqual(await statusesOf(web.bearer(tokens.admin), 'by token'), [200, 200, 403]);
-    assert.deepEqual(await statusesOf(await web.session(tokens.admin), 'by session'), [200, 200, 403]);
-    assert.deepEqual(await statusesOf(web.bearer(tokens.viewer), 'by viewer'), [200, 403, 403]);
+async function tokensKeepTheirRights(port, { tokens, orgs: { acme: org } }) {
+    const outcomesOf = async (cred) => [
+        await port.query('audit', { cred, org }),
+        ...await port.batch([['team_create', { cred, org }, { name: 'new' }], ['deposit', { cred, org }, { amount: 1 }]]),
+    ].map(({ code }) => code);
+    assert.deepEqual(await outcomesOf(tokens.viewer), ['OK', 'FORBIDDEN', 'FORBIDDEN']);
+    assert.deepEqual(await outcomesOf(tokens.admin), ['OK', 'OK', 'FORBIDDEN']);
 }
 
 for (const { commit: release } of releasesWithLevel(1)) {
     test(`F43_the_cluster_of_${release}_answers_as_before_and_goes_on`, async (t) => {
-        const { cluster, stored } = await openFixture(t, release);
+        const { cluster, stored, clock } = await openFixture(t, release);
         const acme = () => cluster.ctl('org', 'show', '--org', stored.orgs.acme);
         await start(cluster);
         assert.deepEqual(await changedAnswers(cluster, stored.answers), []);
@@ -74,8 +70,9 @@ for (const { commit: release } of releasesWithLevel(1)) {
 
         await t.test('at the level of the last release', async () => {
             assert.equal((await cluster.ctl('cluster', 'status')).level, LAST_RELEASE.level);
+            assert.equal((await cluster.ctl('audit', '--group')).audit.filter(isRaise).length, 1);
             await goesOn(cluster, stored);
-            await tokensKeepTheirRights(cluster, stored);
+            await tokensKeepTheirRights(await Port.open(t, cluster, clock), stored);
         });
 
         await t.test('at the highest level', async () => {

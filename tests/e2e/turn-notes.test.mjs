@@ -11,7 +11,7 @@ import { atOnce, startProvider } from './lib/scripted-apis.mjs';
 import { metricsOf } from './lib/scripted.mjs';
 import { FLAG, Tenant, UNIT, edgesReady, importPrices, priced, readLog, settlements } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
-import { ANY_LEVEL, CODES, NONE, REQUEST, Wire, decode, encode, query, request } from './lib/wire.mjs';
+import { CODES, NONE, REQUEST, Wire, decode, encode, query, request } from './lib/wire.mjs';
 
 const TOKENS = 10_000;
 const CLAIMS = 12;
@@ -407,7 +407,7 @@ test('F106_edges_admit_and_charge_a_later_turn_alike', async (t) => {
         const lookup = Buffer.concat([query('edges', { of: EDGES_TURNS }), encode(encode([[[NONE]], 0, [], 0]))]);
         for (const [file, code] of [['ctl.pem', 'FORBIDDEN'], ['edge-1.pem', 'OK']]) {
             const wire = await Wire.open(port, { ca: pem('client-ca.crt'), cert: pem(file), key: pem(file), checkName: false });
-            const [, [answer]] = await wire.ask(request(cluster.made.cluster, REQUEST.query, [lookup], ANY_LEVEL));
+            const [, [answer]] = await wire.ask(request(cluster.made.cluster, REQUEST.query, [lookup]));
             wire.close();
             assert.equal(CODES[decode(answer)[0]], code);
         }

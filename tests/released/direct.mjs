@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends single commands to a release's ledger, for what its holdfastctl and its edge cannot be made to
 // send. Fields, numbers and framing come from that release's own source.
+// Requests have the wire version of the last release, because a node refuses older clients.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, temporary } from '../e2e/lib/place.mjs';
+import { LAST_RELEASE } from './releases.mjs';
 
 export const sha256 = (text) => createHash('sha256').update(text).digest();
 
@@ -87,10 +89,11 @@ export class Direct {
      * @returns {Promise<{id: string, code: string, body: any[], index: number, ordinal: number, chain: string}[]>}
      */
     async send(commands) {
-        const { encode, decode, request, REQUEST } = this.lib;
+        const { bytesOf, encode, decode, REQUEST } = this.lib;
         const heads = commands.map(([name, head]) => ({ kind: this.kinds[name], id: this.newId(), ...head }));
-        const [reply, items] = await this.#wire.ask(request(this.cluster.made.cluster, REQUEST.commands,
-            commands.map(([name, , body], i) => encode([this.#message('command_head', heads[i]), this.#message(name, body)]))));
+        const envelope = [LAST_RELEASE.level, bytesOf(this.cluster.made.cluster), 0, REQUEST.commands, false];
+        const encoded = commands.map(([name, , body], i) => encode([this.#message('command_head', heads[i]), this.#message(name, body)]));
+        const [reply, items] = await this.#wire.ask(encode([envelope, encoded]));
         assert.equal(items.length, commands.length, `${commands[0][0]}: the node answered ${reply}`);
         return items.map(([index, ordinal, chain, result], i) => ({
             id: heads[i].id,

@@ -18,7 +18,7 @@ async function access(w) {
     await w.key('umbrella', 'blocked', '--team blocked');
     await w.ctl('umbrella', 'team set --team blocked --blocked yes');
     await w.ctl('umbrella', 'settings set --models small,large,large-*');
-    await w.direct.send([reserve(w, 'blocked')]); // no receipt is kept, because a client of level 1 is told another code
+    await w.send(reserve(w, 'blocked'), 'KEY_BLOCKED');
     await w.send(reserve(w, 'narrow', { model: 'large' }), 'MODEL_NOT_ALLOWED');
     await w.ctl('hooli', 'limit put --scope member --subject * --tpm 900000 --skip-cache-reads yes');
     await w.send(settle(await hold(w, null, 'personal', { least_tokens: 40, cached_tokens: 30, cacheable: true })));

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { createCipheriv, createHash, createHmac, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ANY_LEVEL, CODES, NONE, REQUEST, Wire, bytesOf, command, decode, fieldsOf, query, request, rowOf, uuid7 } from './wire.mjs';
+import { CODES, NONE, REQUEST, Wire, bytesOf, command, decode, fieldsOf, query, request, rowOf, uuid7 } from './wire.mjs';
 
 export const ROLE = { operator: 1, admin: 4, viewer: 5, owner: 6, member: 7, scim: 8 };
 
@@ -58,7 +58,7 @@ export class Port {
     }
 
     async #ask(kind, items) {
-        const [head, answers] = await this.#wire.ask(request(this.cluster.made.cluster, kind, items, ANY_LEVEL));
+        const [head, answers] = await this.#wire.ask(request(this.cluster.made.cluster, kind, items));
         assert.equal(answers.length, items.length, `the node answered ${head}`);
         return answers;
     }

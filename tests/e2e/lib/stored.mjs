@@ -2,6 +2,7 @@
 // Starts today's programs on a cluster that an earlier release has stored, and checks what they answer.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { LAST_RELEASE } from '../../released/releases.mjs';
 import { differences } from './released.mjs';
 import { chat, edgesReady, nodesAgree } from './tenant.mjs';
 import { until } from './wait.mjs';
@@ -45,7 +46,16 @@ function withRebatesNetted(answer) {
     return answer.currency ? { ...answer, lines } : answer;
 }
 
-const asInRelease = (old, today) => (old.currency && old.lines.some((line) => line.rebate) ? today : withRebatesNetted(today));
+/** Whether this audit record is of the raise to the floor. */
+export const isRaise = ({ action, after }) => action === 'feature_level' && after === `level ${LAST_RELEASE.level}`;
+
+/** Returns today's answer without the changes that are intended. */
+function asInRelease(old, today) {
+    if (old.audit) { // The leader has raised a lower level by itself.
+        return { ...today, audit: today.audit.filter((record, i) => i !== old.audit.length || !isRaise(record)) };
+    }
+    return old.currency && old.lines.some((line) => line.rebate) ? today : withRebatesNetted(today);
+}
 
 /** What the release answered, and today's programs answer otherwise. */
 export async function changedAnswers(cluster, answers) {

@@ -115,10 +115,10 @@ export function uuid7(ms = Date.now()) {
 export const bytesOf = (uuid) => Buffer.from(uuid.replaceAll('-', ''), 'hex');
 
 /** A wire version that gets every field of a reply. */
-export const ANY_LEVEL = 0xffff;
+const ANY_LEVEL = 0xffff;
 
 /** A request's bytes. items: encoded commands or one query. version: the feature level that the client can read. */
-export function request(cluster, kind, items = [], version = 1) {
+export function request(cluster, kind, items = [], version = ANY_LEVEL) {
     return encode([[version, bytesOf(cluster), 0, kind, false], items]);
 }
 
