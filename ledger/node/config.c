@@ -119,8 +119,8 @@ static int read_limits(struct base_conf *f, struct node_config *c, char error[BA
                               "at most half of election_timeout_ms (%u) expected",
                               c->election_timeout_ms);
     c->cache_records = (uint64_t)records;
-    c->gather_given = base_conf_get(f, "raft", "gather_ms") != NULL;
-    c->cache_given = base_conf_get(f, "limits", "cache_records") != NULL;
+    c->gather_given = base_conf_given(f, "raft", "gather_ms") != NULL;
+    c->cache_given = base_conf_given(f, "limits", "cache_records") != NULL;
     c->checkpoint_records = (uint64_t)changed;
     c->segment_bytes = (uint64_t)segment << 20;
     c->state_map_bytes = (uint64_t)map << 20;

@@ -399,6 +399,14 @@ const char *base_conf_get(struct base_conf *c, const char *section, const char *
     return value;
 }
 
+const char *base_conf_given(struct base_conf *c, const char *section, const char *key)
+{
+    const char *value = base_conf_get(c, section, key);
+    if (value && strcasecmp(value, "auto") == 0)
+        return NULL;
+    return value;
+}
+
 __attribute__((format(printf, 5, 0))) static void describe(const struct base_conf *c,
                                                            const char *section, const char *key,
                                                            char out[BASE_CONF_ERROR],
@@ -490,7 +498,7 @@ int base_conf_need(struct base_conf *c, const char *section, const char *key, co
 int base_conf_int(struct base_conf *c, const char *section, const char *key, int64_t min,
                   int64_t max, int64_t *out, char error[BASE_CONF_ERROR])
 {
-    const char *v = base_conf_get(c, section, key);
+    const char *v = base_conf_given(c, section, key);
     if (!v)
         return 0;
     char *end;
@@ -537,7 +545,7 @@ int base_conf_ints(struct base_conf *c, const char *section, const struct base_c
 int base_conf_bool(struct base_conf *c, const char *section, const char *key, bool *out,
                    char error[BASE_CONF_ERROR])
 {
-    const char *v = base_conf_get(c, section, key);
+    const char *v = base_conf_given(c, section, key);
     if (!v)
         return 0;
     if (strcasecmp(v, "true") != 0 && strcasecmp(v, "false") != 0)

@@ -55,6 +55,9 @@ void base_conf_verbatim(struct base_conf *c, const char *keys);
 
 /* The value; NULL: the section has no such key. */
 const char *base_conf_get(struct base_conf *c, const char *section, const char *key);
+/* The same for a number, a switch or a choice. For these, the word `auto` means that the key is
+ * absent, so it gives NULL. */
+const char *base_conf_given(struct base_conf *c, const char *section, const char *key);
 
 /* Typed getters. If the key is absent, *out keeps its value and they return 0; base_conf_need
  * returns an error. -EINVAL: `error` names file, line, key and what was expected. */

@@ -101,15 +101,13 @@ static const struct schema_key provider_keys[] = {
      .help = "how long an idle connection may be reused; keep this below the provider's limit"},
     {PROVIDER(connect_timeout_ms), TIMEOUT(5000), .flags = SCHEMA_SHARED,
      .help = "timeout for connecting. The call then fails with 502 and is not charged"},
-    {PROVIDER(first_byte_timeout_ms), TIMEOUT(900000), .flags = SCHEMA_SHARED,
-     .help = "timeout for the headers of a stream. If set explicitly, it also applies to "
-             "non-streaming calls"},
-    {PROVIDER(idle_timeout_ms), TIMEOUT(900000), .flags = SCHEMA_SHARED,
-     .help = "timeout between two chunks of a stream. If set explicitly, it also applies to "
-             "non-streaming calls"},
-    {PROVIDER(request_timeout_ms), TIMEOUT(3900000), .flags = SCHEMA_SHARED,
-     .help = "timeout for the whole call. The edge waits another 30 s for the usage. If set "
-             "explicitly, it also determines [the hold's deadline](charging.md#unconfirmed-holds)"},
+    {PROVIDER(first_byte_timeout_ms), TIMEOUT(900000), .flags = SCHEMA_SHARED, .usual = "auto",
+     .help = "timeout for the response headers. `auto`: 15 minutes, and only for streams"},
+    {PROVIDER(idle_timeout_ms), TIMEOUT(900000), .flags = SCHEMA_SHARED, .usual = "auto",
+     .help = "timeout between two chunks of a response. `auto`: 15 minutes, and only for streams"},
+    {PROVIDER(request_timeout_ms), TIMEOUT(3900000), .flags = SCHEMA_SHARED, .usual = "auto",
+     .help = "timeout for the whole call. The edge waits another 30 s for the usage. A number also "
+             "determines [the hold's deadline](charging.md#unconfirmed-holds). `auto`: 65 minutes"},
     {PROVIDER(price_factor), FACTOR, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
      .help = "a multiplier for catalogue prices"},
     {PROVIDER(cap_hosts), BOOL, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
@@ -118,10 +116,10 @@ static const struct schema_key provider_keys[] = {
     {PROVIDER(count_input), CHOICE(counted_inputs), .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
      .help = "when to [ask the provider to count](charging.md#counting-the-input) input tokens. A "
              "kind with no known counting endpoint is asked only if this is set"},
-    {PROVIDER(bills_all), BOOL, .flags = SCHEMA_SHARED,
+    {PROVIDER(bills_all), BOOL, .flags = SCHEMA_SHARED, .usual = "auto",
      .help = "the provider bills the full response even if the connection closes early, so the "
-             "edge reads to the end. If unset, [OpenRouter](../providers/openrouter.md) follows "
-             "its own rule"},
+             "edge reads to the end. `auto`: false, but at "
+             "[OpenRouter](../providers/openrouter.md#streams) it depends on the host"},
     {PROVIDER(max_output_field), CHOICE(output_fields), .flags = SCHEMA_SHARED, .usual = "by kind",
      .help = "the request field for the output limit"},
     {"id_secret", .flags = INLINE_SECRET | SCHEMA_SIGNS_IDS, .usual = "a random one",

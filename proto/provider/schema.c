@@ -86,11 +86,23 @@ static int read_choice(const struct schema_key *row, struct base_conf *conf, con
     return base_conf_fail(conf, section, row->name, error, "expected %s", words);
 }
 
+/* In free text, and where it is one of the choices, `auto` is a value like any other. */
+static const char *text_of(const struct schema_key *row, struct base_conf *conf,
+                           const char *section)
+{
+    bool is_value = row->type == SCHEMA_TEXT;
+    for (int i = 0; row->choices != NULL && row->choices[i] != NULL; i++)
+        is_value |= strcmp(row->choices[i], "auto") == 0;
+    if (is_value)
+        return base_conf_get(conf, section, row->name);
+    return base_conf_given(conf, section, row->name);
+}
+
 static int read_value(const struct schema_key *row, struct base_conf *conf, const char *section,
                       struct schema_value *out, char *error)
 {
     const char *key = row->name;
-    *out = (struct schema_value){base_conf_get(conf, section, key), row->preset};
+    *out = (struct schema_value){text_of(row, conf, section), row->preset};
     int rc = 0;
     if (row->flags & SCHEMA_REQUIRED)
         rc = base_conf_need(conf, section, key, &out->text, error);

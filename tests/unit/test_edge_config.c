@@ -66,6 +66,17 @@ static struct edge_config *load(const char *text)
     return edge_config_load(&config, path, error) == 0 ? config : NULL;
 }
 
+/* Loads a file with these further lines in [edge], and with this section [provider p]. */
+static struct edge_config *load_with(const char *edge, const char *provider)
+{
+    char text[1024];
+    snprintf(text, sizeof text, "[edge]\nlisten = [::1]:0\n%s\n" LEDGER "%s\n" ROUTE, edge,
+             provider);
+    struct edge_config *c = load(text);
+    assert_non_null(c);
+    return c;
+}
+
 static void F27_each_provider_is_shown_its_key_as_it_asks(void **state)
 {
     (void)state;
@@ -361,6 +372,26 @@ static void F29_mistakes_are_named(void **state)
     }
 }
 
+static void auto_is_the_same_as_an_absent_key(void **state)
+{
+    (void)state;
+    struct edge_config *c = load_with("default_max_output = auto\nclient_retries = Auto",
+                                      PROVIDER "kind = openrouter\nbills_all = auto\n"
+                                               "first_byte_timeout_ms = auto\nprice_factor = auto\n"
+                                               "idle_timeout_ms = 900000\ncost_header = auto");
+    const struct edge_provider *p = &c->targets.providers[0];
+    assert_int_equal(c->default_max_output, 16384);
+    assert_false(c->sets_max_output);
+    assert_true(c->client_retries);
+    assert_true(p->may_bill_all);
+    assert_false(p->has_factor);
+    assert_int_equal(p->server.patient.first_byte_ms, 900000);
+    assert_false(p->server.first_byte_for_whole);
+    assert_true(p->server.idle_for_whole);
+    assert_string_equal(p->cost_header, "auto");
+    edge_config_free(c);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -372,6 +403,7 @@ int main(void)
         cmocka_unit_test(F29_routes_and_providers),
         cmocka_unit_test(F29_mistakes_are_named),
         cmocka_unit_test(F32_a_key_over_plain_http),
+        cmocka_unit_test(auto_is_the_same_as_an_absent_key),
     };
     return cmocka_run_group_tests(tests, open_folder, close_folder);
 }

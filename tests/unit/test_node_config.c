@@ -121,6 +121,22 @@ static void F43_what_is_wrong_with_it_is_named(void **state)
     refused(NODE TLS "[log]\ndisk_free_mb = 7\n", "disk_free_mb"); /* it stands in [limits] */
 }
 
+static void auto_is_the_same_as_an_absent_key(void **state)
+{
+    (void)state;
+    struct node_config c;
+    char error[BASE_CONF_ERROR];
+    assert_int_equal(load(NODE TLS "[raft]\ngather_ms = auto\n"
+                                   "[limits]\ncheckpoint_ms = auto\ncache_records = auto\n",
+                          &c, error),
+                     0);
+    assert_false(c.gather_given);
+    assert_false(c.cache_given);
+    assert_int_equal(c.checkpoint_ms, 1000);
+    assert_int_equal(c.checkpoint_longest_ms, 30000);
+    node_config_close(&c);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -129,6 +145,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(F43_what_is_wrong_with_it_is_named, setup, teardown),
         cmocka_unit_test_setup_teardown(
             node_config_joins_the_key_and_the_sections_of_retired_clusters, setup, teardown),
+        cmocka_unit_test_setup_teardown(auto_is_the_same_as_an_absent_key, setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
