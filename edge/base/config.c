@@ -223,13 +223,27 @@ static int read_memory(struct base_conf *conf, struct edge_config *c, char *erro
                           EDGE_MEMORY_BODIES_LEAST);
 }
 
+/* An operator chooses another hold_wait_ms to fit the timeouts of clients and proxies. So that is the
+ * whole wait, unless hold_wait_max_ms says otherwise. */
+static int read_waits(struct base_conf *conf, struct edge_config *c, char *error)
+{
+    enum { WAIT_MS = 30000, LONG_WAIT_MS = 240000, WAIT_MAX_MS = 600000 };
+    c->hold_wait_ms = WAIT_MS;
+    const int rc =
+        base_conf_int(conf, "edge", "hold_wait_ms", 0, WAIT_MAX_MS, &c->hold_wait_ms, error);
+    if (rc < 0)
+        return rc;
+    if (c->hold_wait_ms == WAIT_MS)
+        c->hold_wait_max_ms = LONG_WAIT_MS;
+    return base_conf_int(conf, "edge", "hold_wait_max_ms", 0, WAIT_MAX_MS, &c->hold_wait_max_ms,
+                         error);
+}
+
 static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
 {
     const struct base_conf_number numbers[] = {
         {"workers", &c->workers, 0, 0, EDGE_WORKERS_MAX},
         {"settle_wait_ms", &c->settle_wait_ms, 5000, 1, 600000},
-        {"hold_wait_ms", &c->hold_wait_ms, 0, 0, 600000},
-        {"hold_wait_max_ms", &c->hold_wait_max_ms, 0, 0, 600000},
         {"drain_delay_ms", &c->drain_delay_ms, 0, 0, 600000},
         {"drain_timeout_ms", &c->drain_timeout_ms, 30000, 0, 3600000},
         {"default_max_output", &c->default_max_output, 16384, 1, 10000000},
@@ -250,6 +264,8 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
         rc = read_addresses(conf, c, error);
     if (rc == 0)
         rc = base_conf_ints(conf, "edge", numbers, sizeof numbers / sizeof *numbers, error);
+    if (rc == 0)
+        rc = read_waits(conf, c, error);
     if (rc == 0)
         rc = read_memory(conf, c, error);
     if (rc == 0)

@@ -19,7 +19,7 @@ const REST = PRICE / 2; // No call fits into it, so it stays set aside until its
 const BUDGET = { root: 1400 * PRICE, job: 170 * PRICE + REST, agent: 20 * PRICE, subagent: 2 * PRICE };
 const PATIENT = { deadlineMs: 120_000 };
 
-const cluster = await Cluster.start({ after }, { nodes: 3, edges: 3, mockArgs: ['--latency-ms', '20'] });
+const cluster = await Cluster.start({ after }, { nodes: 3, edges: 3, mockArgs: ['--latency-ms', '20'], edgeSettings: 'hold_wait_ms = 0' });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });
 const agent = new Agent({ keepAlive: true, maxSockets: 20 });
 after(() => agent.destroy());

@@ -123,8 +123,7 @@ test('F67_add_edge_and_its_folder', async (t) => {
         assert.equal(text('providers.env'), 'SECOND_KEY=needed\n');
         assert.doesNotMatch(text('edge.conf'), /private/);
         assert.deepEqual(text('edge.conf').match(/^drain_.*/gm).sort(), ['drain_delay_ms = 5000', 'drain_timeout_ms = 900000']);
-        assert.deepEqual(text('edge.conf').match(/^hold_wait.*/gm), ['hold_wait_ms = 30000', 'hold_wait_max_ms = 240000']);
-        assert.match(text('edge.conf'), /^read_client_ids = true$/m);
+        assert.doesNotMatch(text('edge.conf'), /hold_wait|read_client_ids/);
         assert.deepEqual(made.left_out, ['[web]', '[courier]', '[people]', '[sso corp]', '[billing]', '$STRIPE_KEY']);
         assert.deepEqual(made.not_copied, [outside]);
         assert.match(made.next.join('\n'), /\[provider openai\] is on loopback/);

@@ -23,7 +23,7 @@ const SERVERS = {
 
 const billFile = join(temporary({ after }), 'bill');
 const clock = new FastClock({ after });
-const cluster = Cluster.make({ after }, { nodes: 1, edges: 1, env: clock.env, mockArgs: ['--bill', billFile] });
+const cluster = Cluster.make({ after }, { nodes: 1, edges: 1, env: clock.env, mockArgs: ['--bill', billFile], edgeSettings: 'hold_wait_ms = 0' });
 await cluster.init();
 for (const [name, lines] of Object.entries(SERVERS)) {
     appendFileSync(join(cluster.dir, 'edge-1.conf'),

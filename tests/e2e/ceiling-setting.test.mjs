@@ -39,7 +39,7 @@ const check = async () => (await cluster.tryCtl('status', '--check')).status;
 before(async () => {
     file.after(() => cluster.stop());
     clock = new FastClock(file);
-    cluster = Cluster.make(file, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'], env: clock.env });
+    cluster = Cluster.make(file, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'], env: clock.env, edgeSettings: 'hold_wait_ms = 0' });
     await cluster.init();
     writeFileSync(join(cluster.dir, 'node-1.conf'), '[limits]\ndisk_free_percent = 0\ndisk_free_mb = 1\n', { flag: 'a' });
     await cluster.startNode(1);

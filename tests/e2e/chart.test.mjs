@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What `helm template` makes of the values that fit the chart to a platform. containers.test.mjs runs the pods.
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { objectsOf } from './lib/containers/kubernetes.mjs';
@@ -40,20 +40,10 @@ test('helm template makes the same objects from the values of 0.21.0 alone, as -
     assert.deepEqual(await template(copy, '--is-upgrade'), await render());
 });
 
-test('the chart sets hold_wait_max_ms in a new installation, and an upgrade keeps what is installed', { skip: noHelm }, async () => {
+test('the chart writes only the waits that its values set', { skip: noHelm }, async () => {
     const waitsOf = (objects) => find(objects, 'ConfigMap', 'hf-edge').data['edge.conf'].match(/^hold_wait.*/gm);
-    const both = ['hold_wait_ms = 30000', 'hold_wait_max_ms = 240000'];
-    assert.deepEqual(waitsOf(await render()), both);
-    assert.deepEqual(waitsOf(await render({ edge: { settings: { hold_wait_max_ms: 0 } } })), [both[0], 'hold_wait_max_ms = 0']);
-
-    // Without a cluster, `lookup` finds nothing. So a copy of the chart gets the installed file in its place.
-    const copy = join(place, 'installed');
-    cpSync(join(root, CHART), copy, { recursive: true });
-    const files = readFileSync(join(copy, 'templates/_files.tpl'), 'utf8');
-    for (const installed of [both.slice(0, 1), both]) {
-        writeFileSync(join(copy, 'templates/_files.tpl'), files.replace(/(?<=\$installed := )lookup .*(?= }})/, JSON.stringify(installed.join('\n'))));
-        assert.deepEqual(waitsOf(await template(copy, '--is-upgrade')), installed);
-    }
+    assert.equal(waitsOf(await render()), null);
+    assert.deepEqual(waitsOf(await render({ edge: { settings: { hold_wait_max_ms: 0 } } })), ['hold_wait_max_ms = 0']);
 });
 
 test('helm template gives all pods the security context and their affinity', { skip: noHelm }, async () => {

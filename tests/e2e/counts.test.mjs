@@ -12,7 +12,7 @@ import { until } from './lib/wait.mjs';
 const provider = {}; // Each test sets `count` and `generate`.
 const cluster = await startScripted({ after },
     (body, response) => (response.req.url.endsWith('_tokens') ? provider.count(response) : provider.generate(response, body)),
-    ['', '', 'settle_wait_ms = 1'], ['--plain-http'], 'count_input = all\nretry_unknown = true',
+    ['', '', 'settle_wait_ms = 1'].map((line) => `hold_wait_ms = 0\n${line}`), ['--plain-http'], 'count_input = all\nretry_unknown = true',
     '[provider spare]\nbase_url = $URL\n[route pair]\nprovider = mock\nprice_model = big\n'
     + '[target pair spare]\npriority = 2\nupstream_model = spare\nprice_model = big');
 

@@ -16,7 +16,7 @@ import {
 } from './lib/tenant.mjs';
 
 const PRICE = 1_000_003;
-const cluster = await Cluster.start({ after }, { nodes: 3, edges: 2, mockArgs: ['--latency-ms', '3'] });
+const cluster = await Cluster.start({ after }, { nodes: 3, edges: 2, mockArgs: ['--latency-ms', '3'], edgeSettings: 'hold_wait_ms = 0' });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });
 
 test('F31_an_edge_that_is_told_to_stop_finishes_and_settles_what_is_under_way', async (t) => {

@@ -27,7 +27,7 @@ const cluster = await startScripted({ after }, async (body) => {
         return { candidates: [], usageMetadata: { promptTokenCount: tokens, candidatesTokenCount: 1 } };
     }
     return { choices: [{ message: { content: 'a' } }], content: [], output: [], usage: { input_tokens: tokens, output_tokens: 1 } };
-}, [''], [], '', routes.join('\n'));
+}, ['hold_wait_ms = 0'], [], '', routes.join('\n'));
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
 
 const user = (content) => ({ role: 'user', content });

@@ -34,7 +34,7 @@ function validatorOf(schema) {
     return ajv.compile(JSON.parse(JSON.stringify(schema).replaceAll('"#/', '"openapi#/')));
 }
 
-const cluster = Cluster.make({ after }, { nodes: 3, edges: 1, initArgs: [] });
+const cluster = Cluster.make({ after }, { nodes: 3, edges: 1, initArgs: [], edgeSettings: 'hold_wait_ms = 0' });
 await cluster.init();
 appendFileSync(join(cluster.dir, 'edge-1.conf'), [
     '', '[provider nobody]', 'base_url = http://127.0.0.1:1/v1', '[route nobody]', 'provider = nobody', 'price_model = flat',

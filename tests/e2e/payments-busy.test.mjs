@@ -17,7 +17,7 @@ const TOPUP_STUCK = 9; // in proto/alert.h
 const shop = await startShop({ after }, { async prepare(cluster) {
     const conf = join(cluster.dir, 'edge-1.conf');
     await cluster.ctl('service', 'make', '--name', 'batches', '--rights', 'batches', '--out', join(cluster.dir, 'batches.token'));
-    writeFileSync(conf, `${readFileSync(conf, 'utf8').replace('[edge]\n', '[edge]\nmetrics = 127.0.0.1:0\n')}
+    writeFileSync(conf, `${readFileSync(conf, 'utf8').replace('[edge]\n', '[edge]\nmetrics = 127.0.0.1:0\nhold_wait_ms = 0\n')}
 [batches]\ntoken_file = batches.token\npoll_ms = 100\n`);
     // 1,000 tokens of output cost $1, also in a batch.
     for (const [model, output, serviceClass] of [['dollar', '10000', 'standard'], ['dollar', '10000', 'batch']]) {

@@ -10,7 +10,7 @@ import { pauseProvider } from './lib/paused.mjs';
 import { Tenant, chat, importPrices, mockStats, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1 });
+const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, edgeSettings: 'hold_wait_ms = 0' });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
 
 const clients = {

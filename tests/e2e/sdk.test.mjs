@@ -14,7 +14,7 @@ import {
 
 // The mock answers with 16 tokens at most, and counts one prompt token for "hi".
 const IN = 1000, OUT = 2000; // nano-dollars a token
-const cluster = await Cluster.start({ after }, { nodes: 3, edges: 2 });
+const cluster = await Cluster.start({ after }, { nodes: 3, edges: 2, edgeSettings: 'hold_wait_ms = 0' });
 await importPrices(cluster, {
     tokens: priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.000002' }),
     flat: priced({ input_cost_per_request: '0.001' }),

@@ -20,7 +20,7 @@ import { bytesOf } from './lib/wire.mjs';
 
 const DOLLAR = 1e9, WAITING = 2, PAID = 3, DECLINED = 4, REJECTED = 5;
 let clock;
-const { cluster, url, relay } = await startWithPeople({ after }, { prepare: (made) => { clock = new Clock(made); } });
+const { cluster, url, relay } = await startWithPeople({ after }, { edgeSettings: 'hold_wait_ms = 0', prepare: (made) => { clock = new Clock(made); } });
 const web = await WebReceiver.start({ after }, cluster);
 await importPrices(cluster, {
     dear: priced({ input_cost_per_token: '0', output_cost_per_token: '0', input_cost_per_request: '7' }),

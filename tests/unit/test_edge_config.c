@@ -392,6 +392,29 @@ static void auto_is_the_same_as_an_absent_key(void **state)
     edge_config_free(c);
 }
 
+static void a_call_waits_by_default_and_a_chosen_wait_is_the_whole_wait(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *lines;
+        int64_t wait_ms, max_ms;
+    } cases[] = {
+        {"", 30000, 240000},
+        {"hold_wait_ms = 30000", 30000, 240000},
+        {"hold_wait_ms = 0", 0, 0},
+        {"hold_wait_ms = 5000", 5000, 0},
+        {"hold_wait_ms = 300000", 300000, 0},
+        {"hold_wait_max_ms = 0", 30000, 0},
+        {"hold_wait_ms = 5000\nhold_wait_max_ms = 50000", 5000, 50000},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct edge_config *c = load_with(cases[i].lines, PROVIDER);
+        assert_int_equal(c->hold_wait_ms, cases[i].wait_ms);
+        assert_int_equal(c->hold_wait_max_ms, cases[i].max_ms);
+        edge_config_free(c);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -404,6 +427,7 @@ int main(void)
         cmocka_unit_test(F29_mistakes_are_named),
         cmocka_unit_test(F32_a_key_over_plain_http),
         cmocka_unit_test(auto_is_the_same_as_an_absent_key),
+        cmocka_unit_test(a_call_waits_by_default_and_a_chosen_wait_is_the_whole_wait),
     };
     return cmocka_run_group_tests(tests, open_folder, close_folder);
 }

@@ -158,11 +158,6 @@ void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const c
             "; creates this directory. It contains secrets.\n"
             "state_dir = %s\n",
             state_dir);
-    if (p->waits_for_holds)
-        fprintf(f, "; how long a call waits for money that other calls hold\nhold_wait_ms = 30000\n");
-    if (p->waits_long)
-        fprintf(f, "; a non-streaming call waits up to this long while those calls keep finishing\n"
-                   "hold_wait_max_ms = 240000\n");
     if (p->reads_client_ids)
         fprintf(f, "; Reads the session IDs of Codex and opencode, and OpenAI's safety_identifier.\n"
                    "read_client_ids = true\n");

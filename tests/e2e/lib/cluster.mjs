@@ -22,16 +22,18 @@ export class Cluster {
     /**
      * @param {string} dir
      * @param {{nodes?: number, edges?: number, initArgs?: string[], mockArgs?: string[],
-     *          providerUrl?: string, env?: object, bin?: string}} options providerUrl: of a provider of the test's
+     *          providerUrl?: string, env?: object, bin?: string, edgeSettings?: string}} options
+     *   edgeSettings: more lines for [edge] of each edge. providerUrl: of a provider of the test's
      *   own; no mock is started then. launch(n): {before, env} of ledger node n: a command to start it
      *   through, its own variables, instead: another program of the build, or a path. bin: a folder
      *   of other programs than the build's, such as a release's; it may be changed later
      */
-    constructor(dir, { nodes = 3, edges = 2, initArgs = [], mockArgs = [], providerUrl, env, bin, launch = () => ({}) } = {}) {
+    constructor(dir, { nodes = 3, edges = 2, initArgs = [], mockArgs = [], edgeSettings, providerUrl, env, bin, launch = () => ({}) } = {}) {
         this.dir = dir;
         this.size = { nodes, edges };
         this.initArgs = initArgs;
         this.mockArgs = mockArgs;
+        this.edgeSettings = edgeSettings;
         this.providerUrl = providerUrl;
         this.env = { ...environment, ...env };
         this.bin = bin;
@@ -98,6 +100,10 @@ export class Cluster {
         this.made = (await run(this.program(command), args, { env: this.env })).json;
         for (let n = 1; n <= this.size.nodes && this.size.nodes > 1; n++) {
             appendFileSync(join(this.dir, `node-${n}.conf`), CROWDED);
+        }
+        for (let n = 1; n <= this.size.edges && this.edgeSettings; n++) {
+            const file = join(this.dir, `edge-${n}.conf`);
+            writeFileSync(file, readFileSync(file, 'utf8').replace('[edge]\n', `[edge]\n${this.edgeSettings}\n`));
         }
         trust(join(this.dir, files.webCa));
     }

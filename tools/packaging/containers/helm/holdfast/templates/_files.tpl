@@ -52,12 +52,6 @@ edge.conf: |
   drain_timeout_ms = {{ mul (include "holdfast.drainSeconds" .) 1000 }}
   {{- /* A new installation waits for open holds. An upgrade keeps what the installation has. */}}
   {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-edge" .Release.Name) | dig "data" "edge.conf" "" }}
-  {{- if and (not (hasKey ($edge.settings | default dict) "hold_wait_ms")) (or (not $installed) (contains "hold_wait_ms" $installed)) }}
-  hold_wait_ms = 30000
-  {{- end }}
-  {{- if and (not (hasKey ($edge.settings | default dict) "hold_wait_max_ms")) (or (not $installed) (contains "hold_wait_max_ms" $installed)) }}
-  hold_wait_max_ms = 240000
-  {{- end }}
   {{- if and (not (hasKey ($edge.settings | default dict) "drain_delay_ms")) (or (not $installed) (contains "drain_delay_ms" $installed)) }}
   drain_delay_ms = 5000
   {{- end }}
