@@ -95,14 +95,6 @@ static void list_exposed(struct edge_field_names *f)
                        "x-codex-primary-window-minutes, x-codex-primary-reset-at");
 }
 
-/* New and upgraded container clusters share one edge.conf, so a variable gives the default. */
-static int read_client_ids(struct base_conf *conf, struct edge_config *c, char *error)
-{
-    const char *by_default = getenv("HOLDFAST_EDGE_READ_CLIENT_IDS");
-    c->read_client_ids = by_default != NULL && strcmp(by_default, "true") == 0;
-    return base_conf_bool(conf, "edge", "read_client_ids", &c->read_client_ids, error);
-}
-
 /* The header fields that name a session, separated by blanks. */
 static int read_sessions(struct base_conf *conf, struct edge_config *c, char *error)
 {
@@ -256,8 +248,9 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
     c->sets_max_output = base_conf_given(conf, "edge", "default_max_output") != NULL;
     if (rc == 0)
         rc = edge_origins_read(&c->origins, conf, error);
+    c->read_client_ids = true;
     if (rc == 0)
-        rc = read_client_ids(conf, c, error);
+        rc = base_conf_bool(conf, "edge", "read_client_ids", &c->read_client_ids, error);
     if (rc == 0)
         rc = read_sessions(conf, c, error);
     if (rc == 0)

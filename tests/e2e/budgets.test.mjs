@@ -160,16 +160,8 @@ test('F115 a new installation reads the IDs that clients send, and an old config
         assert.equal(await responds({ safety_identifier: 'cy' }), '402 cy');
     });
 
-    await t.test('without read_client_ids, these IDs name nobody', async () => {
-        await restartWith(written.replace('read_client_ids = true', ''));
+    await t.test('with read_client_ids = false, these IDs name nobody', async () => {
+        await restartWith(written.replace('[edge]', '$&\nread_client_ids = false'));
         assert.equal(await chats({ safety_identifier: 'ann' }, { 'session-id': 'codex', 'x-opencode-session-id': 'codex' }), 'served');
-    });
-
-    await t.test('the variable of a new container cluster gives the default, and edge.conf overrides it', async () => {
-        cluster.env.HOLDFAST_EDGE_READ_CLIENT_IDS = 'true';
-        await restartWith(written.replace('read_client_ids = true', ''));
-        assert.equal(await chats({ safety_identifier: 'ann' }), '402 ann');
-        await restartWith(written.replace('read_client_ids = true', 'read_client_ids = false'));
-        assert.equal(await chats({ safety_identifier: 'ann' }), 'served');
     });
 });

@@ -252,6 +252,7 @@ static void F29_routes_and_providers(void **state)
     assert_string_equal(c->host, "::1");
     assert_string_equal(c->fields.cost, "x-nemo-request-cost");
     assert_int_equal(c->fields.sessions, 2);
+    assert_true(c->read_client_ids && c->fields.reads_agent_sessions);
     assert_string_equal(c->fields.session[0], "x-nemo-session");
     assert_string_equal(c->targets.providers[0].server.base_url, "https://example.com/v1");
     assert_string_equal(c->targets.providers[0].server.credential,

@@ -31,7 +31,6 @@ struct init_plan {
     const char *provider, *provider_url, *provider_key_env;
     bool trust_cost, plain_http;
     bool shares_providers; /* The edge gets providers.key. */
-    bool reads_client_ids;
     struct proto_uuid cluster;
     struct proto_hash seed, operator_hash;
 };

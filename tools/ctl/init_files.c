@@ -158,9 +158,6 @@ void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const c
             "; creates this directory. It contains secrets.\n"
             "state_dir = %s\n",
             state_dir);
-    if (p->reads_client_ids)
-        fprintf(f, "; Reads the session IDs of Codex and opencode, and OpenAI's safety_identifier.\n"
-                   "read_client_ids = true\n");
     if (p->shares_providers)
         fprintf(f, "; Decrypts the shared providers.\nproviders_key = providers.key\n");
     if (p->spool_dir)
@@ -195,9 +192,7 @@ void init_text_edge(FILE *f, const struct init_plan *p, unsigned i)
 {
     char state_dir[300];
     snprintf(state_dir, sizeof state_dir, "%s/edge-%u", p->data, i);
-    struct init_plan plan = *p;
-    plan.reads_client_ids = true;
-    init_text_edge_head(f, &plan, i, state_dir);
+    init_text_edge_head(f, p, i, state_dir);
     put_web(f, i == 1 ? p->web_port : 0, true);
     put_provider(f, p);
 }

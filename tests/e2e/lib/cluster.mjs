@@ -121,21 +121,8 @@ export class Cluster {
         this.started.add(n);
     }
 
-    /** An earlier release rejects this line, which today's `init` writes for a new cluster. */
-    #removeNewSettings(n) {
-        const file = join(this.dir, `edge-${n}.conf`), text = readFileSync(file, 'utf8');
-        const line = 'read_client_ids = true\n';
-        if (text.includes(line)) {
-            writeFileSync(file, text.replace(line, ''));
-        }
-    }
-
     /** launch: as the constructor's function returns it. */
     async startEdge(n, launch) {
-        const [chosen, current] = [this.program(launch?.instead ?? 'holdfast-edge'), program('holdfast-edge')];
-        if (chosen !== current && !readFileSync(chosen).equals(readFileSync(current))) {
-            this.#removeNewSettings(n);
-        }
         this.edges.set(n, (await this.#spawn(programs.edge(this, n), `edge-${n}`, launch)).started);
     }
 
