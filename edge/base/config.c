@@ -427,7 +427,9 @@ bool edge_config_needs_restart(const struct edge_config *running, const struct e
     name_if(&t, running->batches.enabled != fresh->batches.enabled, "[batches] on or off");
     name_if(&t, running->billing.enabled != fresh->billing.enabled, "[billing] on or off");
     name_if(&t, running->people.enabled != fresh->people.enabled, "[people] on or off");
-    name_if(&t, running->people.terminal_sign_in != fresh->people.terminal_sign_in,
+    name_if(&t,
+            running->people.enabled && fresh->people.enabled &&
+                running->people.terminal_sign_in != fresh->people.terminal_sign_in,
             "[people] terminal_sign_in");
     name_if(&t, running->courier.enabled != fresh->courier.enabled, "[courier] on or off");
     name_if(&t,

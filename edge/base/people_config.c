@@ -59,6 +59,7 @@ int edge_people_config_read(struct edge_people_config *c, struct base_conf *conf
     int rc = read_sign_up(c, conf, has_mail, error);
     if (rc == 0)
         rc = base_conf_ints(conf, section, &most, 1, error);
+    c->terminal_sign_in = true;
     if (rc == 0)
         rc = base_conf_bool(conf, section, "terminal_sign_in", &c->terminal_sign_in, error);
     return rc == 0 ? base_conf_bool(conf, section, "show_links", &web->show_links, error) : rc;

@@ -12,7 +12,7 @@ import { program, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { Tenant, chat, importPrices, priced } from './lib/tenant.mjs';
 
-const { cluster } = await startWithPeople({ after }, { people: 'terminal_sign_in = true', mail: false });
+const { cluster } = await startWithPeople({ after }, { mail: false });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '1' }) });
 const acme = await Tenant.create(cluster, 'acme', { deposit: '100' });
 await acme.ctl('budget', 'put', '--scope', 'member', '--subject', '*', '--limit', '50');
@@ -275,7 +275,7 @@ test('F97_an_ended_key_leads_to_login_at_every_edge', async (t) => {
     await ann.ok('key/revoke', { key: t.name });
     assert.equal(await hints(), 1);
     await cluster.killEdge(1);
-    writeFileSync(conf, readFileSync(conf, 'utf8').replace('terminal_sign_in = true', ''));
+    writeFileSync(conf, readFileSync(conf, 'utf8').replace('[people]', '$&\nterminal_sign_in = false'));
     await cluster.startEdge(1);
     assert.deepEqual([await hints(), await hints(`HOLDFAST_API_KEY=${laptop.key}`)], [1, 0]);
 });

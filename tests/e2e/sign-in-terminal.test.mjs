@@ -21,13 +21,13 @@ const [MINUTE_MS, DAY_S] = [60e3, 86400];
 const shim = new Shim(temporary({ after }), 'clock');
 const provider = await startProvider({ after });
 const { cluster, url, relay } = await startWithPeople({ after }, {
-    edges: 3, people: 'terminal_sign_in = true', env: shim.env,
+    edges: 3, env: shim.env,
     edit: (text) => text + provider.section(text, 'org = acme\nlabel = Acme ID\nmember = sub:*'),
 });
 const apiUrl = `${cluster.edgeUrl(1)}/behind/a/proxy`;
 
 /** Restarts an edge with the first one's dashboard and vault, and this line in [people]. */
-async function givePeople(n, line) {
+async function givePeople(n, line = '') {
     const file = `${cluster.dir}/edge-${n}.conf`, [port] = await freePorts(1);
     const rest = readFileSync(file, 'utf8').replace(/^\[(web|people)\]\n(?:(?!\[).*\n)*/gm, '');
     await cluster.killEdge(n);
@@ -36,7 +36,7 @@ async function givePeople(n, line) {
     await cluster.startEdge(n);
     await cluster.edges.get(n).waitLine(/sign_in_ready/);
 }
-await Promise.all([2, 3].map((n) => givePeople(n, 'terminal_sign_in = true')));
+await Promise.all([2, 3].map((n) => givePeople(n)));
 const acme = await Tenant.create(cluster, 'acme', { deposit: '10' });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.01' }) });
 
@@ -350,13 +350,13 @@ test('F102 a 401 stops retries, and advises a restart only if a sign-in helps', 
     }
 });
 
-test('F97_an_edge_without_the_setting_offers_no_sign_in', async () => {
-    await givePeople(3, '');
+test('F97_an_edge_with_terminal_sign_in_off_offers_no_sign_in', async () => {
+    await givePeople(3, 'terminal_sign_in = false');
     assert.equal((await fetch(cluster.edgeUrl(3) + DISCOVERY)).status, 404);
     assert.equal((await poll(await start())).status, 404);
     const refused = await call('none', 3);
     assert.deepEqual([errorOf(refused).message, refused.headers['x-should-retry']], ['Incorrect API key provided: keys look like sk-hf-....', 'false']);
-    await givePeople(3, 'terminal_sign_in = true');
+    await givePeople(3);
 });
 
 test('F97_a_grant_ends_after_ten_minutes, and its key after the days of the organisation', async () => {

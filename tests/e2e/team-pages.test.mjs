@@ -16,7 +16,7 @@ const PASSWORD = 'four plain words here';
 const [browser, provider] = await Promise.all([launchBrowser(), startProvider({ after })]);
 after(() => browser.close());
 const { cluster, url, relay } = await startWithPeople({ after }, {
-    people: 'terminal_sign_in = true', edit: (text) => text + provider.section(text, 'org = acme\nlabel = Acme ID'),
+    edit: (text) => text + provider.section(text, 'org = acme\nlabel = Acme ID'),
 });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '1.004' }) });
 const acme = await Tenant.create(cluster, 'acme', { args: ['--credit-line', 'unlimited'] });
