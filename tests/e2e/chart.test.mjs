@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What `helm template` makes of the values that fit the chart to a platform. containers.test.mjs runs the pods.
 import assert from 'node:assert/strict';
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { objectsOf } from './lib/containers/kubernetes.mjs';
@@ -44,6 +44,12 @@ test('the chart writes only the waits that its values set', { skip: noHelm }, as
     const waitsOf = (objects) => find(objects, 'ConfigMap', 'hf-edge').data['edge.conf'].match(/^hold_wait.*/gm);
     assert.equal(waitsOf(await render()), null);
     assert.deepEqual(waitsOf(await render({ edge: { settings: { hold_wait_max_ms: 0 } } })), ['hold_wait_max_ms = 0']);
+});
+
+test("the edge's settings do not depend on what is installed, which helm template cannot see", () => {
+    for (const file of ['_files.tpl', '_helpers.tpl', 'edge.yaml']) {
+        assert.doesNotMatch(readFileSync(join(root, CHART, 'templates', file), 'utf8'), /lookup .*-edge"/, file);
+    }
 });
 
 test('helm template gives all pods the security context and their affinity', { skip: noHelm }, async () => {

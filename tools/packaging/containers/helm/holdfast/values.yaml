@@ -96,10 +96,10 @@ edge:
   courier: {} # more keys of [courier], as {smtp: "smtp://mail:587", from: alerts@example.com}
   people: {} # more keys of [people], as {show_links: true}. Sections [sso NAME] go into `config`
   workers: 2 # threads of each edge. Each can use 768 MiB, so a memory limit needs 1Gi for each
-  # How long running calls may go on when a pod is stopped. With 0, a new installation gets 900, and
-  # an upgrade keeps its value. Keep it 35 seconds below the shortest notice that your machines get,
-  # such as a spot machine's. The holds of a pod that is killed are charged in full.
-  drainSeconds: 0
+  # How long running calls may go on when a pod is stopped. Keep it 35 seconds below the shortest
+  # notice that your machines get, such as a spot machine's. The holds of a pod that is killed are
+  # charged in full.
+  drainSeconds: 900
   tlsSecret: "" # a Secret of the type kubernetes.io/tls. An empty name: plain HTTP.
   trustedProxies: [] # addresses or ranges whose X-Forwarded-For counts
   service:

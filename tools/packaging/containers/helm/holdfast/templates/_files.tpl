@@ -50,9 +50,7 @@ edge.conf: |
   workers = {{ $edge.workers }}
   state_dir = /run/holdfast/journal
   drain_timeout_ms = {{ mul (include "holdfast.drainSeconds" .) 1000 }}
-  {{- /* A new installation waits for open holds. An upgrade keeps what the installation has. */}}
-  {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-edge" .Release.Name) | dig "data" "edge.conf" "" }}
-  {{- if and (not (hasKey ($edge.settings | default dict) "drain_delay_ms")) (or (not $installed) (contains "drain_delay_ms" $installed)) }}
+  {{- if not (hasKey ($edge.settings | default dict) "drain_delay_ms") }}
   drain_delay_ms = 5000
   {{- end }}
   {{- if $edge.sharedProviders }}

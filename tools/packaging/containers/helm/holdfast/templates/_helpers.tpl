@@ -129,9 +129,7 @@ topologySpreadConstraints:
 {{ kindIs "string" . | ternary . (toJson .) }}
 {{- end }}
 
-{{/* A new installation gives running calls 15 minutes. An upgrade keeps what the installation has. */}}
+{{/* Running calls get 15 minutes. The value 0 also means this default. */}}
 {{- define "holdfast.drainSeconds" -}}
-{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-edge" .Release.Name) | dig "data" "edge.conf" "" -}}
-{{- $installedMs := regexFind "drain_timeout_ms = [0-9]+" $installed | trimPrefix "drain_timeout_ms = " -}}
-{{- .Values.edge.drainSeconds | default (div (atoi $installedMs) 1000) | default 900 | int -}}
+{{- .Values.edge.drainSeconds | default 900 | int -}}
 {{- end -}}
