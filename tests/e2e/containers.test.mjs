@@ -181,9 +181,8 @@ async function composeFile(t) {
     const daily = await dailyBackup(service('node-2'), '/mnt/backups/node-2');
     await service('node-2').exec(['tar', '-c', '-C', dirname(daily), basename(daily)], { to: backup });
     const stateWith = async (wish) => (await service('node-1').exec(['env', `HOLDFAST_DAILY_BACKUP=${wish}`, 'holdfast-container', 'daily', '--plan', '--json'])).json.state;
-    assert.equal(await stateWith('off'), 'off');
-    rmSync(join(compose.volumes.get('secret-nodes'), 'daily-backup')); // An upgraded cluster lacks this file.
-    assert.deepEqual([await stateWith(''), await stateWith('on')], ['off', 'waiting']);
+    rmSync(join(compose.volumes.get('secret-nodes'), 'daily-backup'), { force: true }); // Only some releases wrote this marker.
+    assert.deepEqual([await stateWith('off'), await stateWith(''), await stateWith('on')], ['off', 'waiting', 'waiting']);
     assert.doesNotMatch(service('ctl').process.lines.join('\n'), /weekly price update/);
     await compose.down();
 

@@ -26,7 +26,7 @@ x-node: &node
 
 x-node-environment: &node-environment
   HOLDFAST_CTL_CONF: /etc/holdfast/conf/probe.conf
-  HOLDFAST_DAILY_BACKUP: ${HOLDFAST_DAILY_BACKUP:-} # on or off; by default on for a new cluster
+  HOLDFAST_DAILY_BACKUP: ${HOLDFAST_DAILY_BACKUP:-} # on (the default) or off
   HOLDFAST_BACKUP_FOLDER: /mnt/backups
 
 # The volume `backups`, or a folder of the host that the user 7400 may write.

@@ -49,8 +49,7 @@ node:
   storage:
     size: 20Gi
     className: "" # default: the cluster's
-  # The daily backup and audit: "on" or "off". By default it is on if the Secrets were first made by
-  # 0.16.0 or later.
+  # The daily backup and audit: "on" or "off". It is on unless this or node.config says otherwise.
   dailyBackup: ""
   backupClaim: "" # a ReadWriteMany claim for those backups; default: each node's own volume
   antiAffinity: required # each node on a machine of its own; `preferred` for a trial on fewer
