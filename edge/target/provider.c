@@ -322,11 +322,11 @@ static int read_count_input(const struct reading *r, struct edge_provider *p)
 {
     const struct schema_value when = r->values.count_input;
     p->counters = p->kind->counters;
-    p->counts_text = when.number == SCHEMA_COUNT_ALL;
     if (when.number == SCHEMA_COUNT_NO)
         p->counters = 0;
     else if (when.text != NULL && p->counters == 0)
         p->counters = EDGE_COUNTS_MESSAGES | EDGE_COUNTS_RESPONSES | EDGE_COUNTS_GEMINI;
+    p->counts_text = p->counters != 0 && when.number == SCHEMA_COUNT_ALL;
     return 0;
 }
 

@@ -113,9 +113,10 @@ static const struct schema_key provider_keys[] = {
     {PROVIDER(cap_hosts), BOOL, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
      .help = "exclude [OpenRouter hosts](../providers/openrouter.md) that cost more than the call "
              "is charged"},
-    {PROVIDER(count_input), CHOICE(counted_inputs), .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
-     .help = "when to [ask the provider to count](charging.md#counting-the-input) input tokens. A "
-             "kind with no known counting endpoint is asked only if this is set"},
+    {PROVIDER(count_input), CHOICE(counted_inputs), .preset = SCHEMA_COUNT_ALL,
+     .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR, .usual = "auto",
+     .help = "when to [ask the provider to count](holds.md#token-counters) input tokens. `auto`: "
+             "`all` if the kind has a counter, otherwise `no`"},
     {PROVIDER(bills_all), BOOL, .flags = SCHEMA_SHARED, .usual = "auto",
      .help = "the provider bills the full response even if the connection closes early, so the "
              "edge reads to the end. `auto`: false, but at "

@@ -15,25 +15,22 @@ const struct provider_preset provider_presets[PRESETS + 1] = {
     [PRESET_openai] = {"openai", "OpenAI", "https://api.openai.com/v1",
                        .dialects = "chat responses completions embeddings images audio moderations",
                        .models = "gpt-* chatgpt-* o1* o3* o4* text-embedding-*",
-                       .example_model = "gpt-4o-mini", .key_variable = "OPENAI_API_KEY",
-                       .has_counter = true},
+                       .example_model = "gpt-4o-mini", .key_variable = "OPENAI_API_KEY"},
     [PRESET_anthropic] = {"anthropic", "Anthropic", "https://api.anthropic.com/v1",
                           .dialects = "messages", .models = "claude-*",
-                          .example_model = "claude-haiku-4-5", .key_variable = "ANTHROPIC_API_KEY",
-                          .has_counter = true},
+                          .example_model = "claude-haiku-4-5", .key_variable = "ANTHROPIC_API_KEY"},
     [PRESET_gemini] = {"gemini", "Gemini",
                        "https://generativelanguage.googleapis.com/v1beta/openai",
                        .dialects = "chat gemini" UNTRANSLATED, .models = "gemini-*",
                        .example_model = "gemini-3.5-flash-lite", .price_prefix = "gemini",
-                       .key_variable = "GEMINI_API_KEY", .has_counter = true},
+                       .key_variable = "GEMINI_API_KEY"},
     [PRESET_azure] = {"azure", "Azure", .dialects = "chat responses" UNTRANSLATED,
                       .price_prefix = "azure azure_ai", .key_variable = "AZURE_OPENAI_API_KEY",
-                      .anthropic_apart = true, .has_counter = true},
+                      .anthropic_apart = true},
     [PRESET_bedrock] = {"bedrock", "Bedrock", .dialects = "chat responses" UNTRANSLATED,
                         .dialects_urls = "*/openai/* *://bedrock-mantle.*",
                         .price_prefix = "bedrock bedrock_mantle",
-                        .key_variable = "AWS_BEARER_TOKEN_BEDROCK", .anthropic_apart = true,
-                        .has_counter = true},
+                        .key_variable = "AWS_BEARER_TOKEN_BEDROCK", .anthropic_apart = true},
     [PRESET_deepseek] = {"deepseek", "DeepSeek", "https://api.deepseek.com/v1",
                          .dialects = "chat responses" UNTRANSLATED, .models = "deepseek-*",
                          .example_model = "deepseek-flash", .usual_models = "deepseek-v4-pro",
@@ -158,16 +155,6 @@ const struct provider_preset *provider_plain_host(const char *name, const char *
         provider_preset_is_plain(named))
         return named;
     return NULL;
-}
-
-bool provider_preset_has_counter(const char *kind, const char *base_url)
-{
-    if (kind == NULL)
-        return fnmatch("https://?(+([a-z]).)api.openai.com/*", base_url, FNM_EXTMATCH) == 0;
-    const struct provider_preset *preset = provider_preset_named(kind);
-    if (preset == NULL)
-        return strcasecmp(kind, "vertex") == 0;
-    return preset->has_counter;
 }
 
 bool provider_preset_serves_claude(const char *kind, const char *base_url, const char *dialects)

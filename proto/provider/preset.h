@@ -60,7 +60,6 @@ struct provider_preset {
     const char *key_advice;    /* what to try if it refuses a key, or NULL */
     enum provider_check key_check;
     bool anthropic_apart; /* Below a path with /anthropic/, it speaks only that API. */
-    bool has_counter;     /* It counts tokens for free. */
     bool caps_hosts;      /* A new provider gets `cap_hosts = true`. */
     bool trusts_cost;     /* A new provider gets `trust_cost = auto`. */
     bool only_max_tokens; /* This plain host's chats have no `max_completion_tokens`. */
@@ -85,9 +84,6 @@ const struct provider_preset *provider_preset_default(const char *name, bool has
  * `other` at an unknown URL the provider's name does. A kind with a `price_prefix` gives NULL. */
 const struct provider_preset *provider_plain_host(const char *name, const char *kind,
                                                   const char *base_url);
-/* Returns whether such a provider has a free counter of tokens, so that a new one gets
- * `count_input = all`. If its section names no kind, `kind` is NULL. */
-bool provider_preset_has_counter(const char *kind, const char *base_url);
 /* Returns whether such a provider serves Claude in Anthropic's API, so that a new one gets
  * `cache_marks = add`. `kind` and `dialects` are those of its section, or NULL. */
 bool provider_preset_serves_claude(const char *kind, const char *base_url, const char *dialects);

@@ -321,25 +321,10 @@ test('F58_the_edge_accepts_the_clouds_of_a_configuration', async (t) => {
     assert.equal(said(plan, 'refuse'), '');
     for (const expected of ['base_url = https://example.openai.azure.com/openai\n', 'api_version = 2024-10-21\nentra_tenant = t\n',
         'upstream_model = two\nweight = 34\n', 'base_url = https://bedrock-runtime.us-west-2.amazonaws.com/anthropic/v1\n',
-        'base_url = https://aiplatform.googleapis.com/v1/projects/p/locations/global\n', 'dialects = messages\ntranslate = true\ncount_input = all\n']) {
+        'base_url = https://aiplatform.googleapis.com/v1/projects/p/locations/global\n', 'dialects = messages\ntranslate = true\n']) {
         assert.ok(plan.sections.includes(expected), `${expected} in ${plan.sections}`);
     }
-    assert.doesNotMatch(JSON.stringify(plan), new RegExp(`${SECRET}|PRIVATE KEY`));
-});
-
-test('F58_a_repeated_import_counts_the_input_only_if_the_first_one_did', async (t) => {
-    const { cluster } = await start(t);
-    const conf = join(cluster.dir, 'copy.conf');
-    writeFileSync(conf, readFileSync(join(cluster.dir, 'edge-1.conf')));
-    const params = { model: 'anthropic/claude-x', api_base: 'http://127.0.0.1:9', api_key: SECRET };
-    const [yaml] = write(cluster.dir, { 'config.yaml': { model_list: [{ model_name: 'claude', litellm_params: params }] } });
-    async function counts() {
-        await cluster.ctl('import', 'litellm', yaml, '--edge', conf, '--apply');
-        return readFileSync(conf, 'utf8').includes('count_input');
-    }
-    assert.deepEqual([await counts(), await counts()], [true, true]);
-    writeFileSync(conf, readFileSync(conf, 'utf8').replace('\ncount_input = all', ''));
-    assert.equal(await counts(), false);
+    assert.doesNotMatch(JSON.stringify(plan), new RegExp(`${SECRET}|PRIVATE KEY|count_input`));
 });
 
 const theirs = process.env.HOLDFAST_LITELLM_DIR;

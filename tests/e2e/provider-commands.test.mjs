@@ -197,7 +197,7 @@ test('F80_setup_takes_any_provider_and_leaves_its_key_in_no_file', async (t) => 
     assert.equal((await run('grep', ['-rlF', PROVIDER_KEY, machine.dir], { check: false })).status, 1);
     await machine.run();
     assert.equal(await costOf(model, { machine }), 0.000028);
-    assert.match((await attempt(machine, 'show')).stdout, /^count_input = all$/m);
+    assert.doesNotMatch((await attempt(machine, 'show')).stdout, /count_input/);
 });
 
 test('F80_check_warns_of_a_fallback_without_its_route', async () => {

@@ -416,6 +416,30 @@ static void a_call_waits_by_default_and_a_chosen_wait_is_the_whole_wait(void **s
     }
 }
 
+static void F84_text_is_counted_by_default_where_the_kind_has_a_counter(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *section;
+        bool counts_files, counts_text;
+    } cases[] = {
+        {KEYED "https://api.openai.com/v1", true, true},
+        {PROVIDER "kind = anthropic", true, true},
+        {PROVIDER "kind = anthropic\ncount_input = files", true, false},
+        {PROVIDER "kind = anthropic\ncount_input = no", false, false},
+        {PROVIDER "kind = mistral", false, false},
+        {PROVIDER, false, false},
+        {PROVIDER "count_input = auto", false, false},
+        {PROVIDER "count_input = all", true, true},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct edge_config *c = load_with("", cases[i].section);
+        assert_int_equal(c->targets.providers[0].counters != 0, cases[i].counts_files);
+        assert_int_equal(c->targets.providers[0].counts_text, cases[i].counts_text);
+        edge_config_free(c);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -429,6 +453,7 @@ int main(void)
         cmocka_unit_test(F32_a_key_over_plain_http),
         cmocka_unit_test(auto_is_the_same_as_an_absent_key),
         cmocka_unit_test(a_call_waits_by_default_and_a_chosen_wait_is_the_whole_wait),
+        cmocka_unit_test(F84_text_is_counted_by_default_where_the_kind_has_a_counter),
     };
     return cmocka_run_group_tests(tests, open_folder, close_folder);
 }

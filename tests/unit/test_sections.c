@@ -103,20 +103,6 @@ static void F110_a_plain_host_is_known_by_its_url_or_else_by_its_name(void **sta
     }
 }
 
-static void F84_only_a_new_provider_with_a_counter_counts_its_input(void **state)
-{
-    static const char *const urls[] = {
-        "https://api.openai.com/v1", "https://eu.api.openai.com/v1", "http://127.0.0.1:4000/v1",
-        "https://api.openai.com.example/v1", "https://proxy.example/api.openai.com/v1"};
-    (void)state;
-    for (const struct provider_preset *p = provider_presets; p->name != NULL; p++)
-        assert_int_equal(provider_preset_has_counter(p->name, ""),
-                         !provider_preset_is_plain(p) && edge_kind_named(p->name)->counters != 0);
-    for (size_t i = 0; i < sizeof urls / sizeof *urls; i++)
-        assert_int_equal(provider_preset_has_counter(NULL, urls[i]),
-                         edge_kind_of_url(urls[i])->counters != 0);
-}
-
 static void only_ollama_com_and_cloud_tags_are_ollamas_cloud(void **state)
 {
     static const char own[] = "http://gpu:11500/v1";
@@ -160,7 +146,6 @@ int main(void)
         cmocka_unit_test(F80_no_shared_key_names_a_file_or_a_variable),
         cmocka_unit_test(F80_each_preset_is_the_kind_of_its_url),
         cmocka_unit_test(F110_a_plain_host_is_known_by_its_url_or_else_by_its_name),
-        cmocka_unit_test(F84_only_a_new_provider_with_a_counter_counts_its_input),
         cmocka_unit_test(only_ollama_com_and_cloud_tags_are_ollamas_cloud),
         cmocka_unit_test(a_vllm_with_https_and_a_key_may_be_a_paid_service),
         cmocka_unit_test(a_malformed_list_of_models_names_no_server),

@@ -15,7 +15,6 @@ import { DONE, TASK, shapes, stepOf } from './conversations.mjs';
 
 const NO_PROVIDER = 'http://127.0.0.1:9';
 const TASK_TOKENS = 140_000;
-const COUNT_INPUT = /^count_input = (\w+)\n/m;
 
 /** A stream first holds 1,024 tokens, or six seconds of output. To the edge, an answer takes at least a second. */
 const firstPiece = (answerMs) => Math.max(1024, 6000 * stepOf(0).output / Math.max(answerMs, 1000));
@@ -70,17 +69,16 @@ export class Installation {
 
     /**
      * Starts an edge with the configuration that setup wrote, plus Google, and without the services.
-     * setup takes a mock of OpenAI for a proxy, so all providers get the count_input that it gave Anthropic.
+     * setup takes a mock of OpenAI for a proxy, whose counter is not used by default. So all providers get count_input.
      */
-    async #startEdge(name, providerUrl, { workers = 1, ...settings }) {
+    async #startEdge(name, providerUrl, { workers = 1, countInput = 'all' }) {
         const written = readFileSync(this.machine.file('edge.conf'), 'utf8');
-        const countInput = settings.countInput ?? COUNT_INPUT.exec(written)?.[1];
-        const sections = written.replace(COUNT_INPUT, '').split(/^(?=\[)/m).filter((text) => /^\[(edge|ledger|provider|route)\b/.test(text));
+        const sections = written.split(/^(?=\[)/m).filter((text) => /^\[(edge|ledger|provider|route)\b/.test(text));
         const google = `[provider google]\nbase_url = ${NO_PROVIDER}/v1beta/openai\nkind = gemini\n[route gemini-*]\nprovider = google\n`;
         const file = this.machine.file(`${name}.conf`);
         writeFileSync(file, [...sections, google].join('').replaceAll(`${NO_PROVIDER}/`, `${providerUrl}/`)
             .replace(/^listen = .*/m, 'listen = 127.0.0.1:0').replace(/^workers = .*/m, `workers = ${workers}`).replace(/^state_dir = .*/m, `$&-${name}`)
-            .replace(/^\[provider .*\n/gm, countInput ? `$&count_input = ${countInput}\n` : '$&'));
+            .replace(/^\[provider .*\n/gm, `$&count_input = ${countInput}\n`));
         const edge = new Program(program('holdfast-edge'), ['--config', file], { env: this.machine.env });
         this.machine.started.push(edge);
         const [, url] = await edge.waitLine(/^ready address=(http\S+)/);

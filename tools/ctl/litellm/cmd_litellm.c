@@ -192,8 +192,6 @@ static int import(struct run *r)
     if (rv != CTL_OK)
         return rv;
     k->taken = r->edge.sections;
-    /* A repeated import keeps the default that the first one had. */
-    k->counts_input = !*r->edge.block || strstr(r->edge.block, "\ncount_input = all\n");
     if (r->yaml) {
         config_read_deployments(k);
         config_make_routes(k);

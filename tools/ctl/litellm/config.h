@@ -88,7 +88,6 @@ struct config {
     yyjson_mut_val *root;
     struct prices *catalogue; /* The prices that config.yaml sets are added to this catalogue. */
     bool changes_prices;
-    bool counts_input; /* Providers that have a counter get `count_input = all`. */
     /* This array names the sections that the user has written in edge.conf, such as "route
      * gpt-4o". */
     yyjson_mut_val *taken;

@@ -663,9 +663,6 @@ const char *config_read_provider(struct config *k, struct config_deployment *d,
     if (!p.fault)
         put_dialects(&p);
     put_timeout(&p);
-    if (!p.fault && k->counts_input &&
-        provider_preset_has_counter(section_get(p.section, "kind"), config_value(d, "base_url")))
-        put(&p, "count_input", "all");
     if (d->draft.error[0])
         fail(&p, "%s", d->draft.error);
     return p.fault;
