@@ -78,6 +78,7 @@ struct edge_provider_kind {
     bool chooses_hosts; /* The provider obeys `provider.max_price`: edge/dialect/hosts.h. */
     bool reports_cost;  /* Its usage has what the call has cost: edge/money/reported.h. */
     bool hosts_claude;  /* The provider serves Anthropic's API at a path with /anthropic/. */
+    bool serves_claude; /* Its Messages API is Anthropic's own, which caches only at marks. */
     /* The provider's chat API follows OpenAI's definition exactly. It accepts system messages at
      * any position, and the fields for caching and service tiers. It does not accept
      * reasoning_content. */

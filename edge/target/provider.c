@@ -288,10 +288,13 @@ static int read_translate(const struct reading *r, struct edge_provider *p)
     const struct schema_provider_values *v = &r->values;
     p->translate_strict = v->translate_strict.number;
     p->cache_marks = p->kind->cache_marks;
-    p->adds_cache_marks = v->cache_marks.text != NULL && strcasecmp(v->cache_marks.text, "add") == 0;
-    /* The value `add` says nothing about the provider's chat API, which may refuse marks. */
-    if (v->cache_marks.text != NULL && !p->adds_cache_marks)
-        p->cache_marks = v->cache_marks.number;
+    p->adds_cache_marks = p->kind->serves_claude;
+    if (v->cache_marks.text != NULL) {
+        p->adds_cache_marks = strcasecmp(v->cache_marks.text, "add") == 0;
+        /* The value `add` says nothing about the provider's chat API, which may refuse marks. */
+        if (!p->adds_cache_marks)
+            p->cache_marks = v->cache_marks.number;
+    }
     if (v->translate.text == NULL)
         return 0;
     p->translate = v->translate.number ? EDGE_TRANSLATE_ALWAYS : EDGE_TRANSLATE_NEVER;

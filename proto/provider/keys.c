@@ -64,7 +64,8 @@ static const struct schema_key provider_keys[] = {
      .help = "refuse a call if translation would drop part of it"},
     {PROVIDER(cache_marks), BOOL, .choices = marks, .flags = SCHEMA_SHARED, .usual = "by kind",
      .help = "`true`: keep `cache_control` in translated messages; `add`: keep it if the kind does "
-             "by default, and add cache marks to chats translated for Claude"},
+             "by default, and add cache marks to chats translated for Claude, which is the default "
+             "for `anthropic`, `azure`, `bedrock` and `vertex`"},
     {PROVIDER(retry_unknown), BOOL, .flags = SCHEMA_SHARED,
      .help =
          "try the next target even if the failed attempt may be billed. Both attempts are charged"},

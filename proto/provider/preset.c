@@ -3,7 +3,6 @@
 
 #include "proto/text/str.h"
 
-#include <fnmatch.h>
 #include <string.h>
 #include <strings.h>
 
@@ -155,15 +154,6 @@ const struct provider_preset *provider_plain_host(const char *name, const char *
         provider_preset_is_plain(named))
         return named;
     return NULL;
-}
-
-bool provider_preset_serves_claude(const char *kind, const char *base_url, const char *dialects)
-{
-    if (kind == NULL || fnmatch("@(anthropic|azure|bedrock|vertex)", kind, FNM_EXTMATCH) != 0)
-        return false;
-    if (dialects != NULL)
-        return strstr(dialects, "messages") != NULL;
-    return strcmp(kind, "anthropic") == 0 || strstr(base_url, "/anthropic/") != NULL;
 }
 
 void provider_preset_put_names(struct proto_text *t)

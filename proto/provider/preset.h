@@ -84,9 +84,6 @@ const struct provider_preset *provider_preset_default(const char *name, bool has
  * `other` at an unknown URL the provider's name does. A kind with a `price_prefix` gives NULL. */
 const struct provider_preset *provider_plain_host(const char *name, const char *kind,
                                                   const char *base_url);
-/* Returns whether such a provider serves Claude in Anthropic's API, so that a new one gets
- * `cache_marks = add`. `kind` and `dialects` are those of its section, or NULL. */
-bool provider_preset_serves_claude(const char *kind, const char *base_url, const char *dialects);
 /* Writes "openai, anthropic, ...". */
 void provider_preset_put_names(struct proto_text *t);
 

@@ -41,8 +41,6 @@ static struct section *add_provider(struct sections *all, const char *name, cons
     struct section *s = sections_add(all, &schema_provider, name);
     section_set(s, "base_url", one->url);
     section_set(s, "kind", kind);
-    if (provider_preset_serves_claude(kind, one->url, NULL))
-        section_set(s, "cache_marks", "add");
     if (!shares) {
         if (one->key[0])
             section_setf(s, "api_key_file", "keys/%s", name);
