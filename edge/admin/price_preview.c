@@ -188,8 +188,8 @@ static void warn_of_reported(struct admin_call *c, const char *row)
         put_route_command(&t, targets, model, row);
         warn(c,
              PRICE_REPORTED
-             "%s still decides what a call of %s pays%s. To charge this price, run: %s",
-             r->provider->name, model, r->provider->trust_cost ? "" : " at least", command);
+             "%s still decides what a call of %s pays. To charge this price, run: %s",
+             r->provider->name, model, command);
     }
 }
 

@@ -347,6 +347,8 @@ static int read_cost(const struct reading *r, struct edge_provider *p)
     p->trust_zeros = v->trust_zeros.number;
     /* The value `auto` trusts the cost, but leaves the last word to an own price. */
     p->trust_cost = v->trust_cost.number != 0;
+    if (v->trust_cost.text == NULL)
+        p->trust_cost = provider_reports_cost(p->kind->name, p->server.base_url);
     p->trust_cost_given = v->trust_cost.text != NULL && strcasecmp(v->trust_cost.text, "auto") != 0;
     p->factor_ppm = edge_provider_factor(v->price_factor);
     p->has_factor = v->price_factor.text != NULL;

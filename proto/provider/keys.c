@@ -83,6 +83,7 @@ static const struct schema_key provider_keys[] = {
     {PROVIDER(trust_zeros), BOOL, .flags = SCHEMA_SHARED,
      .help = "trust a usage report of zero tokens"},
     {PROVIDER(trust_cost), BOOL, .choices = trusts, .flags = SCHEMA_SHARED,
+     .usual = "`auto` for xAI, OpenRouter and Perplexity, else false",
      .help = "charge the provider-reported cost to organisations with `--allow-provider-cost yes`; "
              "`auto`: only if you have not set a price. Unless set to false, [the cost reported "
              "by xAI and OpenRouter](charging.md#the-providers-own-cost) is the minimum charge"},

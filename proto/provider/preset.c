@@ -47,7 +47,7 @@ const struct provider_preset provider_presets[PRESETS + 1] = {
                     .dialects = "chat messages responses" UNTRANSLATED,
                     .new_dialects = "chat responses" UNTRANSLATED, .models = "grok-*",
                     .example_model = "grok-4.7", .price_prefix = "xai",
-                    .key_variable = "XAI_API_KEY", .trusts_cost = true},
+                    .key_variable = "XAI_API_KEY", .reports_cost = true},
     [PRESET_dashscope] = {"dashscope", "DashScope",
                           "https://dashscope.aliyuncs.com/compatible-mode/v1",
                           .dialects = "chat responses" UNTRANSLATED, .models = "qwen*",
@@ -67,7 +67,7 @@ const struct provider_preset provider_presets[PRESETS + 1] = {
                            .example_model = "openai/gpt-5-mini",
                            .usual_models = "anthropic/claude-haiku-4.5",
                            .price_prefix = "openrouter", .key_variable = "OPENROUTER_API_KEY",
-                           .check_path = "/key", .caps_hosts = true, .trusts_cost = true},
+                           .check_path = "/key", .caps_hosts = true, .reports_cost = true},
     [PRESET_together] = {"together", "Together AI", "https://api.together.xyz/v1",
                          .domains = "api.together.xyz api.together.ai", .alias = "together_ai",
                          .example_model = "zai-org/GLM-5.3-Flash",
@@ -92,7 +92,7 @@ const struct provider_preset provider_presets[PRESETS + 1] = {
     [PRESET_perplexity] = {"perplexity", "Perplexity", "https://api.perplexity.ai/v1",
                            .domains = "api.perplexity.ai", .new_dialects = "responses embeddings",
                            .example_model = "perplexity/sonar", .price_prefix = "perplexity",
-                           .key_variable = "PERPLEXITY_API_KEY", .trusts_cost = true},
+                           .key_variable = "PERPLEXITY_API_KEY", .reports_cost = true},
     [PRESET_cohere] = {"cohere", "Cohere", "https://api.cohere.ai/compatibility/v1",
                        .domains = "api.cohere.ai api.cohere.com",
                        .example_model = "command-a-03-2025", .price_prefix = "cohere",
@@ -153,6 +153,22 @@ const struct provider_preset *provider_plain_host(const char *name, const char *
     if (of_kind == &provider_presets[PRESET_other] && named != NULL &&
         provider_preset_is_plain(named))
         return named;
+    return NULL;
+}
+
+bool provider_reports_cost(const char *kind, const char *base_url)
+{
+    const struct provider_preset *preset = provider_plain_host("", kind, base_url);
+    if (preset == NULL)
+        preset = provider_preset_named(kind);
+    return preset != NULL && preset->reports_cost;
+}
+
+const char *provider_preset_trust_cost(const struct provider_preset *preset, const char *base_url)
+{
+    if (preset->reports_cost && provider_preset_is_plain(preset) &&
+        !has_domain_of(preset, base_url))
+        return "auto";
     return NULL;
 }
 

@@ -61,7 +61,7 @@ struct provider_preset {
     enum provider_check key_check;
     bool anthropic_apart; /* Below a path with /anthropic/, it speaks only that API. */
     bool caps_hosts;      /* A new provider gets `cap_hosts = true`. */
-    bool trusts_cost;     /* A new provider gets `trust_cost = auto`. */
+    bool reports_cost;    /* Its usage has the cost, so `trust_cost` is `auto` by default. */
     bool only_max_tokens; /* This plain host's chats have no `max_completion_tokens`. */
     bool keyless;         /* It may run without a key. */
     bool self_hosted;     /* The operator runs it, so its models have no public price. */
@@ -84,6 +84,12 @@ const struct provider_preset *provider_preset_default(const char *name, bool has
  * `other` at an unknown URL the provider's name does. A kind with a `price_prefix` gives NULL. */
 const struct provider_preset *provider_plain_host(const char *name, const char *kind,
                                                   const char *base_url);
+/* Returns whether such a provider is known to report the cost of a call. The kind or the URL decides.
+ * A provider's name is not enough, because a relay of that name may report a cost of its own. */
+bool provider_reports_cost(const char *kind, const char *base_url);
+/* Returns the `trust_cost` that a new provider's section needs, or NULL for none. Only a plain host
+ * behind a relay needs one, because nothing else in that section tells the edge what it is. */
+const char *provider_preset_trust_cost(const struct provider_preset *preset, const char *base_url);
 /* Writes "openai, anthropic, ...". */
 void provider_preset_put_names(struct proto_text *t);
 

@@ -440,6 +440,28 @@ static void F84_text_is_counted_by_default_where_the_kind_has_a_counter(void **s
     }
 }
 
+static void F92_a_reported_cost_is_trusted_by_default_only_at_its_own_provider(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *section;
+        bool trusts;
+    } cases[] = {
+        {KEYED "https://openrouter.ai/api/v1", true},
+        {KEYED "https://api.perplexity.ai/v1", true},
+        {PROVIDER "kind = xai", true},
+        {PROVIDER "kind = xai\ntrust_cost = false", false},
+        {PROVIDER "kind = openai", false},
+        {PROVIDER, false},
+        {PROVIDER "trust_cost = auto", true},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct edge_config *c = load_with("", cases[i].section);
+        assert_int_equal(c->targets.providers[0].trust_cost, cases[i].trusts);
+        edge_config_free(c);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -454,6 +476,7 @@ int main(void)
         cmocka_unit_test(auto_is_the_same_as_an_absent_key),
         cmocka_unit_test(a_call_waits_by_default_and_a_chosen_wait_is_the_whole_wait),
         cmocka_unit_test(F84_text_is_counted_by_default_where_the_kind_has_a_counter),
+        cmocka_unit_test(F92_a_reported_cost_is_trusted_by_default_only_at_its_own_provider),
     };
     return cmocka_run_group_tests(tests, open_folder, close_folder);
 }

@@ -132,8 +132,7 @@ static void add_preset(struct sections *all, const struct providers *p)
         section_set(s, "dialects", p->preset->new_dialects);
     if (p->preset->caps_hosts)
         section_set(s, "cap_hosts", "true");
-    if (p->preset->trusts_cost)
-        section_set(s, "trust_cost", "auto");
+    section_set(s, "trust_cost", provider_preset_trust_cost(p->preset, p->of_preset.url));
     add_local_models(all, p, name);
     struct proto_str models = proto_str_of(p->preset->models ? p->preset->models : "");
     while (models.n > 0) {
