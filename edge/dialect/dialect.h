@@ -225,6 +225,7 @@ struct edge_call {
     } own;
     struct edge_amends amends; /* set them before edge_call_max_output */
     struct edge_host_prices host_prices; /* set them before edge_call_fit */
+    bool spares_hosts; /* Its price may find no host, so `cap_hosts = auto` adds no cap. */
     bool bounds_tool_search; /* edge_call_fit counts its rounds. Otherwise it has no bound. */
     bool prices_images;      /* The result of edge_prices_images. Set it before edge_call_fit. */
     /* set by edge_call_fit */

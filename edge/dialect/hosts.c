@@ -94,8 +94,9 @@ void edge_hosts_set_prices(struct edge_call *call, const struct proto_point *poi
 bool edge_hosts_caps_all(const struct edge_call *call, const struct edge_route *route)
 {
     const struct edge_dialect *d = call->dialect;
-    return route->provider->caps_hosts && d->media == NULL && d->action == NULL && !d->free &&
-           !d->by_id;
+    if (!route->provider->caps_hosts || call->spares_hosts)
+        return false;
+    return d->media == NULL && d->action == NULL && !d->free && !d->by_id;
 }
 
 static const struct edge_host_choice any_host = {.given = true,

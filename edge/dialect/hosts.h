@@ -20,7 +20,7 @@ void edge_hosts_read(struct edge_call *call, yyjson_val *provider);
  * `cap_hosts`, it adds missing caps in any case. */
 void edge_hosts_set_prices(struct edge_call *call, const struct proto_point *points,
                            uint32_t n_points, bool adds_caps);
-/* Returns whether the provider's `cap_hosts` applies to this kind of call. */
+/* Returns whether the provider's `cap_hosts` applies to this call. Its price must be found first. */
 bool edge_hosts_caps_all(const struct edge_call *call, const struct edge_route *route);
 /* Returns the static name of what makes the choice of hosts unbounded, or NULL. */
 const char *edge_hosts_unbounded(const struct edge_call *call, const struct edge_route *route);

@@ -336,7 +336,8 @@ static int read_count_input(const struct reading *r, struct edge_provider *p)
 static int read_cost(const struct reading *r, struct edge_provider *p)
 {
     const struct schema_provider_values *v = &r->values;
-    p->caps_hosts = v->cap_hosts.number && p->kind->chooses_hosts;
+    p->caps_auto = v->cap_hosts.text == NULL && p->kind->chooses_hosts;
+    p->caps_hosts = p->caps_auto || (v->cap_hosts.number && p->kind->chooses_hosts);
     if (v->cap_hosts.number && !p->caps_hosts)
         base_conf_warn(r->conf, r->section, "cap_hosts",
                        "this has no effect: only the kind openrouter has hosts");

@@ -61,6 +61,7 @@ struct edge_provider {
     bool bills_all;      /* bills a whole answer even if its caller leaves before the end */
     bool may_bill_all;   /* Some of its hosts do, and the configuration has no bills_all. */
     bool caps_hosts;     /* cap_hosts: each call gets the caps of edge/dialect/hosts.h. */
+    bool caps_auto;      /* The key is not set: caps rename no call, and spare one with a low price. */
     bool retry_unknown;  /* a call that it may bill and has not answered goes to the next target */
     bool trust_zeros;    /* a report of no tokens is true: a cache in front answers for nothing */
     enum edge_bound_member bound_member; /* max_output_field; AS_SENT: it is not set */

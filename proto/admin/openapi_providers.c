@@ -17,7 +17,7 @@
 #define STATE "'state':{'type':'string','enum':['ok','idle','failing']}"
 #define PROVIDER \
     TEXT("name") "," ORIGIN "," TEXT("kind") "," TEXT("base_url") "," SWITCH("has_key") "," \
-    SWITCH("cap_hosts") "," \
+    SWITCH("cap_hosts") "," SWITCH("cap_hosts_auto") "," \
     STATE "," COUNT("calls") "," COUNT("failures") "," COUNT("paused_targets") "," \
     MAYBE_OBJECT("last_error", \
         TEXT("time") "," TEXT("edge") "," COUNT("status") "," TEXT("cause") "," TEXT("message"))

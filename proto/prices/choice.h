@@ -39,6 +39,7 @@ struct prices_target {
     const char *kind; /* For a plain host (proto/provider/preset.h), the name of that preset. */
     const char *upstream_model, *price_model;
     bool caps_hosts, is_plain_host;
+    bool caps_auto; /* cap_hosts = auto: a call that has a row without caps keeps its names. */
 };
 
 struct prices_choice {
@@ -50,6 +51,8 @@ struct prices_choice {
     struct prices_found base;
     /* `price` is the vendor's or the base model's row, so it bounds only calls that cap their hosts. */
     bool needs_caps;
+    /* Set only for caps_auto. OpenRouter's own price may be above `price`, so a cap may find no host. */
+    bool is_too_low_for_caps;
     struct prices_found naming; /* the row that names the call; none: the client's name does */
     const char *name, *suffix;  /* Together, these two texts are the call's name. */
 };

@@ -112,9 +112,10 @@ static const struct schema_key provider_keys[] = {
              "determines [the hold's deadline](charging.md#unconfirmed-holds). `auto`: 65 minutes"},
     {PROVIDER(price_factor), FACTOR, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
      .help = "a multiplier for catalogue prices"},
-    {PROVIDER(cap_hosts), BOOL, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
-     .help = "exclude [OpenRouter hosts](../providers/openrouter.md) that cost more than the call "
-             "is charged"},
+    {PROVIDER(cap_hosts), BOOL, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR, .usual = "auto",
+     .help = "exclude [OpenRouter hosts](../providers/openrouter.md#hosts-and-their-prices) that "
+             "cost more than the call is charged. `auto`: unless you charge less than "
+             "OpenRouter's price"},
     {PROVIDER(count_input), CHOICE(counted_inputs), .preset = SCHEMA_COUNT_ALL,
      .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR, .usual = "auto",
      .help = "when to [ask the provider to count](holds.md#token-counters) input tokens. `auto`: "

@@ -60,7 +60,7 @@ struct provider_preset {
     const char *key_advice;    /* what to try if it refuses a key, or NULL */
     enum provider_check key_check;
     bool anthropic_apart; /* Below a path with /anthropic/, it speaks only that API. */
-    bool caps_hosts;      /* A new provider gets `cap_hosts = true`. */
+    bool caps_hosts;      /* It has hosts, so `cap_hosts` applies to it. */
     bool reports_cost;    /* Its usage has the cost, so `trust_cost` is `auto` by default. */
     bool only_max_tokens; /* This plain host's chats have no `max_completion_tokens`. */
     bool keyless;         /* It may run without a key. */

@@ -254,10 +254,28 @@ test('price update leaves a used-up budget for each model used up, and still upd
     assert.equal((await outcomeOf('openai/first')).prompt, 1);
 });
 
+test('a provider that gets the default cap keeps its used-up budget for each model, and its names in reports', async (t) => {
+    const [model, org] = ['lab/kept', ['--org', m.stands.org]];
+    await startWith('hub', 'openrouter', { [model]: mapped(1, 200), [`openrouter/${model}`]: mapped(2, 200) }, '--set', 'cap_hosts=false');
+    const { budget } = await m.ctl('budget', 'put', ...org, '--scope', 'model', '--subject', '*', '--limit', '0.01');
+    t.after(() => { site.cost = COST; });
+    site.cost = 0.002;
+    await until('the budget to be used up', async () => await outcomeOf(model) === 'budget_exceeded');
+
+    await m.ctl('provider', 'set', 'hub', '--set', 'cap_hosts=');
+    const outcome = await outcomeOf(model);
+    await m.ctl('budget', 'delete', ...org, '--budget', String(budget));
+    assert.equal(outcome, 'budget_exceeded');
+    site.cost = 0.003;
+    assert.equal((await outcomeOf(model)).prompt, 2);
+    const capped = await until('the report', async () => (await m.ctl('calls', ...org)).calls.find(({ cost_nanos: cost }) => cost === 3_000_000));
+    assert.equal(capped.model, model);
+});
+
 test('price update keeps the lists, own prices and names of calls with a routing suffix', async (t) => {
     const { key: first, stands: { org } } = m;
     t.after(() => { m.key = first; });
-    await startWith('openrouter', 'openrouter', { 'openrouter/z-ai/glm': mapped(1, 2) }, '--models', 'z-ai/*,acme/*');
+    await startWith('openrouter', 'openrouter', { 'openrouter/z-ai/glm': mapped(1, 2) }, '--models', 'z-ai/*,acme/*', '--set', 'cap_hosts=true');
     await m.ctl('price', 'set', 'mine', '--input', '3', '--output', '12');
     await m.ctl('price', 'set', 'acme/own:floor', '--input', '4', '--output', '12');
     await m.ctl('provider', 'route', 'quick', '--to', 'openrouter=openai/mine:nitro');
@@ -359,6 +377,14 @@ for (const [title, { provider: [name, preset, ...more], route, byHand, has, wait
         assert.deepEqual([namesOf(held), namesOf(changes)], [waits, takes]);
     });
 }
+
+test("price update holds back a vendor's lower row, which renames calls unless cap_hosts is true", async () => {
+    await startWith('hub', 'openrouter', { 'openrouter/v/m': mapped(2, 2) });
+    site.map = { 'v/m': mapped(1, 2) };
+    assert.deepEqual(namesOf((await update()).held_back), ['v/m']);
+    await m.ctl('provider', 'set', 'hub', '--set', 'cap_hosts=true');
+    assert.deepEqual(namesOf((await update()).changes), ['v/m']);
+});
 
 test('price update keeps the name of a model in use even if no edge lists the routes', async (t) => {
     await startWith('hub', 'openrouter');

@@ -249,7 +249,7 @@ test('F92 after setup, hosts are capped, a call costs what xAI and OpenRouter re
     const notice = async () => (await machine.ctl('status')).attention.find((line) => line.kind === 'low_price');
     const { severity, text } = await until('the notice', notice);
     assert.match(`${severity}: ${text}`, /^notice: The provider xai reports up to \d+ % more than the price of \S*grok-4.7/);
-    assert.match((await attempt(machine, 'show')).stdout, /^cap_hosts = true$/m);
+    assert.doesNotMatch((await attempt(machine, 'show')).stdout, /cap_hosts/);
 
     // The notice ends with a new price, also if that is in another row than the old one.
     await machine.ctl('price', 'set', 'xai/grok-4.7', '--input', '50', '--output', '50');

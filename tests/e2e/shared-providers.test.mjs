@@ -193,11 +193,10 @@ test('a refused key stops a change unless it is forced, and other failures only 
     assert.match((await site.change('add', upstream.provider('b'))).warnings.join('\n'), /status 503.*\nb serves no model/);
     await site.change('add', upstream.provider('openrouter'));
     assert.equal(upstream.requests.at(-1).path, '/key');
-    assert.match((await site.editor.ok('provider/show')).text, /kind = openrouter\ncap_hosts = true/);
+    assert.match((await site.editor.ok('provider/show')).text, /^kind = openrouter$/m);
     const { moved, check: checked } = await site.change('add', upstream.provider('anthropic'));
     assert.deepEqual([moved, checked.result], [[{ model: 'claude-*', from: ['a'], to: ['anthropic'] }], 'ok']);
-    const sections = (await site.editor.ok('provider/show')).text.split(/^(?=\[)/m);
-    assert.deepEqual(sections.filter((text) => text.includes('count_input = all')).map((text) => text.split('\n')[0]), ['[provider anthropic]']);
+    assert.doesNotMatch((await site.editor.ok('provider/show')).text, /count_input|cache_marks|trust_cost|cap_hosts/, 'no default is written');
 });
 
 test('a secret is never shown, and goes only to the URL that it came with', async (t) => {
@@ -427,14 +426,4 @@ test('--probe calls the shared providers', async (t) => {
     const { stdout, stderr } = await check(site, '--probe', '--model', 'flat');
     assert.match(stdout, /^1 target: /m, stderr);
     assert.ok(upstream.requests.some(({ model, key }) => model === 'flat' && key === upstream.key('a')));
-});
-
-test('F92 a new OpenRouter or xAI gets trust_cost = auto, and Claude cache_marks = add', async (t) => {
-    const site = await start(t);
-    const tryAdding = async (name, setting = 'trust_cost') => {
-        const { settings_changed: settings, warnings } = await site.editor.ok('provider/add', upstream.provider(name, { dry_run: true }));
-        return [settings.some(({ key }) => key === setting), String(warnings).includes(`--set ${setting}=a`)];
-    };
-    assert.deepEqual([await tryAdding('openrouter'), await tryAdding('xai')], [[true, false], [true, false]]);
-    assert.deepEqual([await tryAdding('anthropic', 'cache_marks'), await tryAdding('openai', 'cache_marks')], [[true, false], [false, false]]);
 });

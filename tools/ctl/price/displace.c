@@ -242,18 +242,26 @@ static bool check_route(const struct displace_search *s, yyjson_mut_val *route)
         struct target t = target_at(name.p, provider);
         t.route = admin_text_of(route, "model").p;
         t.at.upstream_model = admin_text_of(listed, "upstream_model").p;
-        if (yyjson_mut_is_false(yyjson_mut_obj_get(provider, "cap_hosts")))
-            t.at.caps_hosts = false;
+        t.at.caps_hosts = yyjson_mut_is_true(yyjson_mut_obj_get(provider, "cap_hosts"));
+        t.at.caps_auto = yyjson_mut_is_true(yyjson_mut_obj_get(provider, "cap_hosts_auto"));
         held |= check_target(s, &t);
     }
     return held;
+}
+
+/* The provider's settings are not known, and `cap_hosts` may be `true` or `auto`. */
+static bool check_either_caps(const struct displace_search *s, struct target t)
+{
+    const bool held = check_target(s, &t);
+    t.at.caps_auto = t.at.caps_hosts;
+    return (t.at.caps_auto && check_target(s, &t)) || held;
 }
 
 static bool check_guess(const struct displace_search *s, const char *kind)
 {
     struct target t = target_of_kind("", kind);
     t.is_guess = true;
-    return check_target(s, &t);
+    return check_either_caps(s, t);
 }
 
 /* A provider of which only the name is known may get any model. The name is usually its kind. */
@@ -264,8 +272,7 @@ static bool check_unlisted(const struct displace_search *s)
         if (admin_text_of(provider, "kind").n > 0)
             continue;
         const char *name = admin_text_of(provider, "name").p;
-        const struct target t = target_of_kind(name, name);
-        held |= check_target(s, &t);
+        held |= check_either_caps(s, target_of_kind(name, name));
         has_unlisted = true;
     }
     if (!has_unlisted)

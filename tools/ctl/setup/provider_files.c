@@ -130,8 +130,6 @@ static void add_preset(struct sections *all, const struct providers *p)
     if (p->preset->new_dialects &&
         (provider_preset_is_plain(p->preset) || strcmp(p->of_preset.url, p->preset->base_url) == 0))
         section_set(s, "dialects", p->preset->new_dialects);
-    if (p->preset->caps_hosts)
-        section_set(s, "cap_hosts", "true");
     section_set(s, "trust_cost", provider_preset_trust_cost(p->preset, p->of_preset.url));
     add_local_models(all, p, name);
     struct proto_str models = proto_str_of(p->preset->models ? p->preset->models : "");
