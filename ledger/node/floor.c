@@ -5,8 +5,14 @@
 #include "proto/base/log.h"
 #include "proto/level.h"
 
-/* A leader of this release raises the level within VIEW_SILENT_MS, so it is never disturbed. */
-enum { PATIENCE_MS = VIEW_SILENT_MS + 1000 };
+#include <sys/param.h>
+
+enum {
+    RAISE_AGAIN_MS = 1000,
+    /* A leader of this release raises the level within VIEW_SILENT_MS, so it is never disturbed. */
+    PATIENCE_MS = VIEW_SILENT_MS + 1000,
+    DOUBLINGS_MAX = 4,
+};
 
 static bool is_below_floor(const struct node *n)
 {
@@ -23,7 +29,7 @@ static const struct pump_peer *older_node(const struct view *v)
     return NULL;
 }
 
-/* Returns whether this leader has heard every node that runs. */
+/* Returns whether this leader has heard from every running node. */
 static bool knows_all_nodes(const struct view *v)
 {
     if (v->now.mono_ms >= v->leader_ms + VIEW_SILENT_MS)
@@ -34,10 +40,11 @@ static bool knows_all_nodes(const struct view *v)
     return true;
 }
 
-static void lead(struct node *n)
+static void lead(struct floor *f, struct node *n)
 {
     const struct view *v = &n->view;
     const struct pump_peer *older = older_node(v);
+    f->election_ms = 0;
     if (handover_under_way(&n->handover))
         return;
     if (older != NULL) {
@@ -48,8 +55,9 @@ static void lead(struct node *n)
             handover_begin(&n->handover, v, older->id);
         return;
     }
-    if (!knows_all_nodes(v) || !v->leads_firmly || v->applied < v->last)
+    if (!knows_all_nodes(v) || !v->leads_firmly || v->now.mono_ms < f->raise_ms)
         return;
+    f->raise_ms = v->now.mono_ms + RAISE_AGAIN_MS;
     base_log_seldom(BASE_LOG_INFO, "raising the feature level",
                     "it is below the previous release's", BASE_I("to", PROTO_LEVEL_FLOOR), NULL);
     struct proto_command raise = {.head.kind = PROTO_CMD_feature_level,
@@ -57,23 +65,29 @@ static void lead(struct node *n)
     node_propose_own(n, &raise);
 }
 
-static bool could_raise_as_leader(const struct view *v)
+static bool could_raise_as_leader(const struct node *n)
 {
-    const struct pump_peer *leader = view_peer(v, v->leader);
-    if (v->membership != VIEW_VOTER || leader == NULL || older_node(v) != NULL)
-        return false;
-    return view_heard(v, leader, VIEW_SILENT_MS);
+    const struct view *v = &n->view;
+    return v->membership == VIEW_VOTER && n->clock.verdict != CLOCK_OUT && older_node(v) == NULL;
+}
+
+/* A follower that is behind would lose the election, and may only lack the entry with the raise. */
+static bool has_caught_up(const struct view *v, const struct pump_peer *leader)
+{
+    return v->applied >= leader->applied && v->stored == v->last;
 }
 
 static void follow(struct floor *f, struct node *n)
 {
     const struct view *v = &n->view;
-    if (!could_raise_as_leader(v)) {
+    const struct pump_peer *leader = view_peer(v, v->leader);
+    if (leader == NULL || !view_heard(v, leader, VIEW_SILENT_MS) || !could_raise_as_leader(n)) {
         f->election_ms = 0;
     } else if (f->election_ms == 0) {
-        f->election_ms = v->now.mono_ms + PATIENCE_MS;
-    } else if (v->now.mono_ms >= f->election_ms && v->applied == v->last) {
+        f->election_ms = v->now.mono_ms + ((uint64_t)PATIENCE_MS << f->elections);
+    } else if (v->now.mono_ms >= f->election_ms && has_caught_up(v, leader)) {
         f->election_ms = 0;
+        f->elections = MIN(f->elections + 1, DOUBLINGS_MAX);
         base_log(BASE_LOG_INFO, "starting an election to raise the feature level", NULL);
         node_pump_result(n, pump_campaign(n->pump, v->now));
     }
@@ -86,7 +100,7 @@ void floor_turn(struct floor *f, struct node *n)
     if (n->failed || n->stopping || n->quarantine.on)
         return;
     if (n->view.role == PUMP_LEADER)
-        lead(n);
+        lead(f, n);
     else
         follow(f, n);
 }
@@ -106,19 +120,19 @@ static bool is_reserve_of_edge(const struct request_command *c)
            command.head.kind == PROTO_CMD_reserve && command.body.reserve.price_version != 0;
 }
 
-/* Returns whether any command is left. A request may mix settlements and reserves, and the sender
- * would drop all of them if the whole request were refused. */
+/* Marks the commands that an old client may not send, and returns whether any is allowed. A request
+ * may mix settlements and reserves, and its sender would drop all if the whole were refused. */
 static bool mark_outdated(struct request *r)
 {
-    bool any_left = false;
+    bool any_allowed = false;
     for (struct request_command *c = r->commands; c < r->commands + r->n; c++) {
         if (r->version == PROTO_ENVELOPE_VERSION)
             c->outdated = is_reserve_of_edge(c);
         else
             c->outdated = !ends_or_extends_hold(proto_command_kind(c->p, c->n));
-        any_left = any_left || !c->outdated;
+        any_allowed = any_allowed || !c->outdated;
     }
-    return any_left;
+    return any_allowed;
 }
 
 const struct request_refusal *floor_screen(const struct node *n, struct request *r)
@@ -127,7 +141,7 @@ const struct request_refusal *floor_screen(const struct node *n, struct request 
                                                     "the node is starting"};
     static const struct request_refusal waiting = {
         PROTO_REPLY_unavailable,
-        "it waits for all nodes to run version " PROTO_FLOOR_VERSION " or later"};
+        "its feature level is still below that of version " PROTO_FLOOR_VERSION};
     static const struct request_refusal outdated = {PROTO_REPLY_bad_frame, REQUEST_OUTDATED};
     if (r->kind == PROTO_REQUEST_STATUS)
         return NULL;
@@ -137,7 +151,7 @@ const struct request_refusal *floor_screen(const struct node *n, struct request 
         return &waiting;
     if (r->version >= PROTO_LEVEL_FLOOR)
         return NULL;
-    const bool any_left = mark_outdated(r);
+    const bool any_allowed = mark_outdated(r);
     r->version = PROTO_ENVELOPE_VERSION;
-    return any_left ? NULL : &outdated;
+    return any_allowed ? NULL : &outdated;
 }

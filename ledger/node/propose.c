@@ -7,6 +7,7 @@
 #include "proto/base/log.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 enum { OWN_COMMAND_MAX = 256 }; /* bytes of a command that the node makes itself */
 
@@ -93,7 +94,8 @@ static bool add_own(struct node *n, struct proto_writer *batch, struct proto_com
     uint8_t bytes[OWN_COMMAND_MAX];
     struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
     n->io.random(n->io.ctx, c->head.id.b, sizeof c->head.id.b);
-    proto_uuid_stamp(&c->head.id, n->view.now.wall_us / 1000);
+    /* The ledger refuses an id that is far behind its own time, which may be ahead of the clock. */
+    proto_uuid_stamp(&c->head.id, MAX(n->view.now.wall_us, core_machine_time(n->machine)) / 1000);
     if (!proto_command_put(&w, c))
         return false;
     proto_batch_add(batch, bytes, w.n);

@@ -212,6 +212,7 @@ struct pump_peer {
     int64_t clock_us;      /* the peer's wall clock when it was sent */
     uint64_t incarnation;  /* of the peer's process */
     uint32_t level, flags; /* of its notice */
+    uint64_t applied;      /* the last entry that it had applied */
     uint64_t term, answers;
     /* Known to the leader only; else 0. */
     uint64_t match;     /* highest entry that is known to be stored there */

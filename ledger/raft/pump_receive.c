@@ -159,6 +159,7 @@ static void note_head(struct pump *p, struct peer *peer, const struct message_he
     peer->clock_us = h->clock_us;
     peer->clock_here_us = p->now.wall_us;
     peer->level = h->notice.level;
+    peer->applied = h->notice.applied;
     peer->flags = h->notice.flags;
     peer->term = h->notice.term;
     peer->answers = h->notice.answers;

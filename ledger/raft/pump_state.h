@@ -36,6 +36,7 @@ struct peer {
     uint64_t denies_ms; /* since when it rejects entries that it had acknowledged */
     int64_t clock_us, clock_here_us;
     uint32_t level, flags; /* of its last notice */
+    uint64_t applied;      /* the same */
     uint64_t term, answers;
     uint64_t seed_told_ms;
     uint64_t stand_in_ms;         /* its last heartbeat in place of an InstallSnapshot */

@@ -112,6 +112,7 @@ unsigned pump_peers(const struct pump *p, struct pump_peer out[PUMP_SERVERS_MAX]
             o->clock_us = known->clock_us;
             o->clock_here_us = known->clock_here_us;
             o->level = known->level;
+            o->applied = known->applied;
             o->flags = known->flags;
             o->term = known->term;
             o->answers = known->answers;

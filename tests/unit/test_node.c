@@ -33,6 +33,7 @@ struct one {
     uint64_t appended_first, appended_last; /* the last write, until it is persisted; 0: none */
     uint64_t sequence;
     uint32_t flags;     /* of the peers' notices */
+    uint64_t ahead;     /* The peers have applied so many entries more than the node. */
     uint64_t old_peer;  /* It knows only the level below the floor; 0: no peer does. */
     uint64_t last_peer; /* nodes 2 to last_peer answer */
     int64_t ahead_us;   /* the peers' clocks minus ours */
@@ -285,7 +286,7 @@ static void hear(uint64_t peer, const struct raft_message *m, unsigned kind,
                                       .clock_us = one.now.wall_us + one.ahead_us,
                                       .notice = {.level = level,
                                                  .flags = one.flags,
-                                                 .applied = at.index,
+                                                 .applied = at.index + one.ahead,
                                                  .index = at.index,
                                                  .chain = chain ? *chain : at.chain}};
     size_t n = message_put_head(bytes, &head, kind);
@@ -750,12 +751,13 @@ static void F118_a_leader_yields_to_a_node_that_does_not_know_the_floor(void **s
 }
 
 /* Returns whether the node asks for votes within ten seconds, while node 2 leads and raises nothing. */
-static bool follower_campaigns(uint64_t old_peer)
+static bool follower_campaigns(uint64_t old_peer, uint64_t ahead)
 {
     struct floor f = {0};
     struct core_position at;
     open_node(PEER);
     one.old_peer = old_peer;
+    one.ahead = ahead;
     core_machine_position(one.node.machine, &at);
     const struct raft_message heartbeat = {.type = RAFT_APPEND_ENTRIES,
                                            .append_entries = {.term = at.term + 1,
@@ -778,8 +780,28 @@ static bool follower_campaigns(uint64_t old_peer)
 static void F118_a_follower_takes_over_only_from_a_leader_that_knows_the_floor(void **state)
 {
     (void)state;
-    assert_true(follower_campaigns(0));
-    assert_false(follower_campaigns(PEER));
+    assert_true(follower_campaigns(0, 0));
+    assert_false(follower_campaigns(PEER, 0));
+}
+
+/* The entries that it lacks may have raised the level. */
+static void F118_a_follower_that_is_behind_starts_no_election(void **state)
+{
+    (void)state;
+    assert_false(follower_campaigns(0, 1000));
+}
+
+/* `cluster set-time` is the remedy, and it needs the raised level. */
+static void F118_the_level_rises_while_the_time_of_the_ledger_is_months_ahead(void **state)
+{
+    (void)state;
+    struct floor f = {0};
+    open_node(PEER + 1);
+    one.now.wall_us -= 90 * 24 * 60 * MINUTE;
+    lead();
+    keep_floor(&f, VIEW_SILENT_MS);
+    assert_int_equal(core_machine_level(one.node.machine), PROTO_LEVEL_FLOOR);
+    close_node();
 }
 
 int main(void)
@@ -802,6 +824,8 @@ int main(void)
         cmocka_unit_test(F118_a_leader_raises_the_level_once_a_silent_node_counts_as_down),
         cmocka_unit_test(F118_a_leader_yields_to_a_node_that_does_not_know_the_floor),
         cmocka_unit_test(F118_a_follower_takes_over_only_from_a_leader_that_knows_the_floor),
+        cmocka_unit_test(F118_a_follower_that_is_behind_starts_no_election),
+        cmocka_unit_test(F118_the_level_rises_while_the_time_of_the_ledger_is_months_ahead),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
