@@ -2,13 +2,13 @@
 // F118: a cluster mixes only this release and the one before it, whose feature level is the floor.
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { LAST_RELEASE, RELEASES } from '../released/releases.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
-import { oldPrograms, openFixture } from './lib/released.mjs';
+import { lastReleasePrograms, openFixture } from './lib/released.mjs';
 import { Tenant, dollars, edgesReady, importPrices, nodesAgree, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 import { CODES, REQUEST, STATUS, Wire, bytesOf, command, decode, query, request, uuid7 } from './lib/wire.mjs';
@@ -94,6 +94,16 @@ test('F118 a client from before the floor', async (t) => {
     });
 });
 
+test('F118 a command that makes a secret leaves no file while the ledger does not serve', async (t) => {
+    const cluster = Cluster.make(t, { nodes: 1, edges: 0 });
+    await cluster.init();
+    const before = readdirSync(cluster.dir), out = ['--out', join(cluster.dir, 'secret')];
+    for (const words of [['token', 'reset'], ['service', 'make', '--name', 'mail', ...out], ['vault', 'replace', '--reason', 'lost', ...out]]) {
+        assert.equal((await cluster.tryCtl(...words, '--timeout', '1')).json.error.code, 'unavailable');
+        assert.deepEqual(readdirSync(cluster.dir), before);
+    }
+});
+
 test('F118 the level rises to the floor while a node is down, and that node catches up', async (t) => {
     const { cluster, stored } = await openFixture(t, BELOW.commit);
     await Promise.all([1, 2].map((n) => cluster.startNode(n)));
@@ -106,7 +116,7 @@ test('F118 the level rises to the floor while a node is down, and that node catc
 });
 
 test('F118 the last release upgrades and rolls back under load, although its level was never raised', async (t) => {
-    const old = oldPrograms(LAST_RELEASE.commit);
+    const old = lastReleasePrograms();
     const { cluster } = await openFixture(t, BELOW.commit, { bin: old });
     await Promise.all([1, 2, 3].map((n) => cluster.startNode(n)));
     await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });

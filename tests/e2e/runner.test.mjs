@@ -27,7 +27,7 @@ test('the schedule names what each file needs', () => {
     const sdks = JSON.parse(text('e2e/package.json')).dependencies;
     for (const path of globSync('{e2e,chaos}/*.test.mjs', { cwd: join(root, 'tests') })) {
         const marks = rows.get(testOf(`tests/${path}`))?.marks ?? [], source = text(path);
-        assert.ok(marks.includes('history') || !/(oldPrograms|lastReleasePrograms|firstReleaseMachine)\(/.test(source), `${path} needs the mark history`);
+        assert.ok(marks.includes('history') || !/(lastReleasePrograms|firstReleaseMachine)\(/.test(source), `${path} needs the mark history`);
         assert.ok(marks.includes('browser') || !/launchBrowser\(/.test(source) || /existsSync\(BROWSER/.test(source), `${path} needs the mark browser`);
         if (marks.includes('main')) {
             assert.deepEqual([marks, packagesOf(path).filter((name) => !(name in sdks))], [['main'], []], path);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Earlier releases: the data that they have stored (tests/released/README.md), and the programs that the
 // tests build from the project's git history.
-import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
@@ -26,12 +25,6 @@ function build(release, ...options) {
 
 /** The folder with the programs of the last release. For data of an earlier release, use a fixture. */
 export const lastReleasePrograms = () => build(LAST_RELEASE.commit);
-
-/** The same, for a test that names the release. */
-export function oldPrograms(release) {
-    assert.equal(release, LAST_RELEASE.commit, "tests run only the last release's programs");
-    return lastReleasePrograms();
-}
 
 /** The folder with holdfast-machine, the state machine of the first release. */
 export const firstReleaseMachine = () => build(RELEASES[0].commit, '--machine-only');
