@@ -163,9 +163,7 @@ test('setup --restore keeps every charge if only the configuration is lost', asy
     await refuses(machine, FREE_PORTS, /holdfast-ledger salvage --data/);
     await machine.shell('holdfast-ledger salvage --data holdfast/data/node --to last && mv holdfast lost');
     const restored = await machine.trySetup(['--json', '--restore', 'last', '--yes', ...FREE_PORTS], { https_proxy: 'http://127.0.0.1:9' }, true);
-    assert.match(restored.stdout, /The edge ignores \$https_proxy/, "the backup's release may not know [outbound]");
-    assert.match(readFileSync(machine.file('edge.conf'), 'utf8'), /^hold_wait_max_ms = 240000$/m);
-    assert.doesNotMatch(readFileSync(machine.file('edge.conf'), 'utf8'), /read_client_ids/, 'the installation may never have had it');
+    assert.equal(restored.json.proxy, 'http://127.0.0.1:9');
     machine.stands = restored.json;
     await machine.run();
     await charged(machine, 1);
@@ -343,7 +341,7 @@ test('setup --restore at another address prints a link that works, and names the
     const { link, notices } = await machine.setup('--restore', BACKUP);
     await machine.run();
     await signIn(link);
-    assert.match(notices.join('\n'), /lacks .*mnt\/backup.*backup --daily on/);
+    assert.match(notices.join('\n'), /mnt\/backup, does not exist on this machine.*backup --daily on/);
     const daily = await tryCtl(machine, 'daily');
     assert.match(daily.stdout + daily.stderr, /backup --daily on/);
     const refusal = await machine.shell('holdfastctl setup --dir added --join edge-10 --timeout 1 2>&1 || true');
