@@ -39,7 +39,7 @@ struct admin_route {
 struct edge_heads {
     struct base_buf rows; /* a struct proto_head_row for each, from the first on */
     uint64_t fresh_until_ms;
-    bool asking, failed; /* `failed` is of the last question */
+    bool asking, failed; /* `failed`: the last query failed */
 };
 
 struct edge_admin {

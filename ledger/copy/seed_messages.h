@@ -33,7 +33,7 @@ enum seed_kind {
     SEED_CLOSE,
     SEED_ENTRIES,
     SEED_DIGEST,
-    SEED_USAGE, /* nodes before 0.11.0 refuse it */
+    SEED_USAGE,
 };
 #define SEED_USAGE_COPY UINT64_MAX /* names the copy of the usage store, in chunk and close */
 

@@ -7,7 +7,7 @@
  * period, because a check between two restarts must not pass before the edge is back.
  *
  * Nothing is stored, and the leader is not involved. The verdict is therefore also correct after an
- * election, and while the leader or the edge runs an older version.
+ * election.
  */
 #ifndef HOLDFAST_LEDGER_SERVER_LOCAL_EDGE_H
 #define HOLDFAST_LEDGER_SERVER_LOCAL_EDGE_H

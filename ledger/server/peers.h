@@ -4,8 +4,8 @@
  * whole. The sender's id is in the message.
  *
  * A copy of a machine has its certificates, too. So a message is heard only if it comes from the
- * process that has answered our gossip at a peer's address. Nodes before 0.16.0 do not gossip, and
- * a certificate of the CA is enough for them.
+ * process that has answered our gossip at a peer's address. For a sender that has not gossiped, a
+ * certificate of the CA is enough.
  *
  * A node that is being seeded also sends requests: frames with a tag, which are answered on the
  * same connection (proto/net/service.h).

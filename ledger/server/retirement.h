@@ -65,7 +65,7 @@ void retirement_faults(const struct server *s, struct faults *f);
 
 /* Returns the notice if the request is the gossip of a former cluster's node, or else NULL. */
 struct net_frame *retirement_tell(struct server *s, const struct net_frame *request);
-/* Nodes of older releases ignore a notice, so their messages of Raft keep the fault up. */
+/* The Raft messages of an old machine that has not retired keep the fault up. */
 void retirement_on_message(struct server *s, const void *bytes, size_t n);
 
 /* ---- in the old cluster ---- */

@@ -147,9 +147,8 @@ bool admin_zone_complete(struct admin_reader *r, void *body)
         return admin_refuse(r, r->member, ": expected %sa text, as \"+05:30\"",
                             zone ? "" : "a whole number, or ");
     text_of(zone ? zone : offset, text);
-    if (parse_offset(text, &minutes)) {
+    if (parse_offset(text, &minutes))
         return set_offset(r, body, minutes);
-    }
     if (offset)
         return admin_refuse(r, r->member,
                             ": expected a number from -12 to 14, as +2, 5.5 or "

@@ -82,7 +82,7 @@ function restoreRow({ kind, index, silent_from: from, silent_until: until }) {
 }
 
 /** @param {Cluster} cluster */
-const restoreRows = ({ restores = [], restores_unlisted: unlisted }) => [
+const restoreRows = ({ restores, restores_unlisted: unlisted }) => [
     unlisted > 0 && setting('Earlier restores', `At least ${count(unlisted)}`, ['Run ', h('code', 'holdfastctl replay'), ' on a node’s machine for their times.']),
     ...restores.map(restoreRow),
 ];
