@@ -38,6 +38,18 @@ test('F65 a budget and a block whose names were stored with spaces still apply',
     assert.equal((await cluster.replay(1)).status, 0);
 });
 
+test('calls whose customer was stored with a space are found by that name, and count in its budget', async (t) => {
+    const { cluster, stored } = await openFixture(t, '63c1f8ae', { name: 'spaced-calls' });
+    const acme = new Tenant(cluster, stored.org);
+    await cluster.startAll();
+
+    const { calls } = await acme.ctl('calls', '--customer', 'Umbrella ');
+    assert.deepEqual(calls.map(({ customer }) => customer), ['Umbrella ']);
+    const { notice } = await acme.ctl('budget', 'put', '--budget', String(stored.budget), '--count-spent');
+    assert.match(notice, /^'Umbrella ' was stored with blanks[^\n]*$/);
+    assert.equal((await acme.counter(stored.budget)).spent, '0.02');
+});
+
 test('a price that was set with 0.21.0 stays, while other calls pay for the answering model', async (t) => {
     const server = createServer((request, response) => request.resume().on('end', () => {
         response.setHeader('content-type', 'application/json');
