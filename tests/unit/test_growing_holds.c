@@ -53,7 +53,7 @@ static void F53_a_stream_starts_small_and_grows(void **state)
     assert_true(reply_has(&r, "data: [DONE]\n\n: holdfast cost=0.003003 "));
     reply_free(&r);
     struct proto_reserve reserve = last_reserve();
-    assert_int_equal(reserve.flags, PROTO_RESERVE_GROWS);
+    assert_int_equal(reserve.flags, PROTO_RESERVE_GROWS | PROTO_RESERVE_LEASED);
     assert_true(reserve.candidates.e[0].amount < 16000 * 2000 / 4);
     assert_true(test_ledger_count(PROTO_CMD_extend) > 0);
     assert_int_equal(test_ledger_last_settle().source, PROTO_COST_USAGE);
@@ -71,7 +71,7 @@ static void F53_a_call_with_many_choices_does_not_enlarge_later_holds(void **sta
     r = rig_chat(&rig, "{\"model\":\"tiny\"," HELLO ",\"max_tokens\":16000,\"stream\":true}");
     assert_int_equal(r.status, 200);
     reply_free(&r);
-    assert_int_equal(last_reserve().flags, PROTO_RESERVE_GROWS);
+    assert_int_equal(last_reserve().flags, PROTO_RESERVE_GROWS | PROTO_RESERVE_LEASED);
 }
 
 /* Tools that the provider runs, and other models, may write more than the call's own bound. That says
@@ -99,17 +99,19 @@ static void F53_a_provider_that_bills_all_needs_a_whole_hold(void **state)
         rig_chat(&rig, "{\"model\":\"greedy\"," HELLO ",\"max_tokens\":16000,\"stream\":true}");
     assert_int_equal(r.status, 200);
     reply_free(&r);
-    assert_int_equal(last_reserve().flags, 0);
+    assert_int_equal(last_reserve().flags, PROTO_RESERVE_LEASED);
     assert_true(last_reserve().candidates.e[0].amount >= 16000 * 2000);
 }
 
-/* The budget has room for the first hold, and for half of the stream. */
+/* The budget has room for the first hold, and for half of the stream. The thinking budget keeps the
+ * edge from lowering the bound instead. */
 static void F53_a_stream_at_its_ceiling_ends_as_the_api_does(void **state)
 {
     (void)state;
     static const int64_t limit = 3000000;
     test_ledger_budget(PROTO_SCOPE_key, rig.key_number, PROTO_WINDOW_daily, limit, "ci");
-    struct reply r = rig_chat(&rig, "{\"model\":\"tiny\"," LONG_STREAM);
+    struct reply r =
+        rig_chat(&rig, "{\"model\":\"tiny\",\"reasoning\":{\"max_tokens\":1600}," LONG_STREAM);
     assert_int_equal(r.status, 200);
     assert_false(r.broken);
     assert_true(

@@ -369,6 +369,9 @@ void test_ledger_open_ago(int64_t seconds)
     base_random(c.body.genesis.seed.b, sizeof c.body.genesis.seed.b);
     proto_sha256_of(L.operator.b, sizeof L.operator.b, &c.body.genesis.operator_hash);
     test_ledger_do(&c);
+    c = (struct proto_command){.head.kind = PROTO_CMD_feature_level};
+    c.body.feature_level.level = PROTO_LEVEL_FLOOR; /* An edge never sees a lower one. */
+    test_ledger_do(&c);
     c = (struct proto_command){.head.kind = PROTO_CMD_org_create};
     c.body.org_create = (struct proto_org_create){.name = proto_str_of("acme"),
                                                   .billing_day = 1,
