@@ -203,7 +203,7 @@ test('F33_sign_up_is_closed_or_for_domains_or_open_and_has_a_daily_limit', async
 
 test('F33_without_mail_passwords_and_the_operators_link_work', async () => {
     await restart(CONF.replace(/^smtp.*\n/gm, '').replace(/^from .*\n/m, ''));
-    assert.deepEqual(await from().ok('sign-in/methods'), { password: true, link: false, sign_up: false, sso: [], mail_links_shown: false });
+    assert.deepEqual(await from().ok('sign-in/methods'), { password: true, link: false, sign_up: false, terminal: true, sso: [], mail_links_shown: false });
     assert.equal((await from().send('sign-in/link', { email: 'dan@example.com' })).code, 'mail_off');
     assert.equal((await tryPassword('dan@example.com', PASSWORD)).status, 200);
     const { link } = await acme.ctl('member', 'link', '--member', 'dan@example.com');

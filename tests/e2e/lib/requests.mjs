@@ -375,7 +375,7 @@ export const REQUESTS = {
     sso_use: { body: ({ cast }) => bySso(cast, 'member') },
     org_found: { noOrg: true, newOrg: true, body: ({ cast }) => ({ ...cast.port.person(), title: 'New', most_a_day: 9, secret: secret() }) },
 
-    ...Object.fromEntries(['terminal/show', 'terminal/confirm'].map((route) => [route, { route, noOrg: true, http: { ticket: 'none' }, gets: 'sign_in_off' }])),
+    ...Object.fromEntries(['terminal/show', 'terminal/confirm'].map((route) => [route, { route, noOrg: true, http: { ticket: 'none' }, gets: 'grant_unknown' }])),
 
     operations: list('operations', { noOrg: true }),
     ...Object.fromEntries(Object.entries({
