@@ -104,7 +104,7 @@ test('F17_F27_each_ceiling_refuses_in_googles_shape', async () => {
     const refused = (key) => refusalOf(google(key).generateContentStream(HI));
     assert.deepEqual(await refused(broke.api_key), [402, 'RESOURCE_EXHAUSTED', 'insufficient_credit']);
     assert.deepEqual(await refused(tight.api_key), [402, 'RESOURCE_EXHAUSTED', 'request_exceeds_budget']);
-    await assert.rejects(google(tight.api_key).generateContent(HI), /A maxOutputTokens of \d+ fits/);
+    await assert.rejects(google(tight.api_key).generateContent(HI), /A lower maxOutputTokens may fit/);
     assert.deepEqual(await refused(slow.api_key), [429, 'RESOURCE_EXHAUSTED', 'request_exceeds_rate_limit']);
     assert.deepEqual(await refused('AIza-of-google'), [401, 'UNAUTHENTICATED', 'invalid_api_key']);
 });

@@ -205,6 +205,12 @@ static bool lacked_count(const struct exchange_refused *f)
     return f->lacked_count && edge_counter_of(f->t->call, f->t->route) != NULL;
 }
 
+/* A count cannot add much to such an input, so the output bound is what does not fit. */
+static bool has_short_input(const struct exchange_refused *f)
+{
+    return f->t->call->parts.windows == 0 && f->t->bound->input_tokens <= SHORTEST_TOKENS;
+}
+
 static void explain_money(const struct exchange_refused *f, const struct proto_result *r)
 {
     struct edge_error *e = f->error;
@@ -226,6 +232,8 @@ static void explain_money(const struct exchange_refused *f, const struct proto_r
         add_hint(f, room);
     else if (less_may_fit && is_input_too_long(f, room)) /* It is held at its fewest tokens. */
         edge_error_add(e, " " INPUT_HINT);
+    else if (less_may_fit && has_short_input(f) && fitting_bound(f, room) > 0)
+        edge_error_add(e, " A lower %s may fit.", bound_field(f->t->call));
 }
 
 /* ---- nm_budget_errors: programs match this text, so it must not change ---- */
