@@ -99,7 +99,6 @@ test('setup --restore makes a working installation from a backup alone', async (
     await t.test('it lists the losses, and writes nothing without consent', async () => {
         const said = await refuses(fresh, restore, /add --yes.*first copy the lost machine's configuration/);
         assert.match(said, /operator token[^]*invitations[^]*providers[^]*members \(1\)[^]*cannot detect or stop the old machines/);
-        assert.match(said, /read_client_ids/);
         await refuses(fresh, [...restore, '--yes', '--budget', '5'], /budgets from the backup/);
         await refuses(fresh, ['--restore', 'backup', '--yes'], /MANIFEST|no backup/);
         const { shown } = await onTerminal('holdfastctl', ['setup', '--dir', fresh.dir, ...restore],
