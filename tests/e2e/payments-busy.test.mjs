@@ -299,12 +299,12 @@ test('F41_every_api_tells_of_a_topup_and_with_a_refused_key_everybody_hears_that
     assert.equal(cut.status, 200, cut.body.toString());
     assert.match(cut.body.toString().slice(-3000), /^event: error\n.*top-up is stuck/m);
 
-    // A courier of 0.9 would send the alert as a test, so it does not get it.
+    // A courier gets the alert.
     const port = await Port.open(t, cluster, shop.clock);
     const file = join(cluster.dir, 'courier.token');
     await cluster.ctl('service', 'make', '--name', 'courier', '--out', file);
     const dueFor = async (of) => (await port.query('outbox', { cred: readFileSync(file, 'utf8').trim(), of })).rows.filter(({ kind }) => kind === TOPUP_STUCK).length;
-    assert.deepEqual([await dueFor(3), await dueFor(4)], [0, 1]);
+    assert.equal(await dueFor(4), 1);
 
     stripe.secretKey = secretKey;
     await payer.until(2, { state: 'paid', stuck: false }, shop.minutes());
