@@ -16,6 +16,7 @@ import { Tenant, priced } from './lib/tenant.mjs';
 
 const NEW = dirname(program('holdfastctl'));
 const PRICE = priced({ input_cost_per_token: '1e-6', output_cost_per_token: '2e-6', max_input_tokens: 100_000, max_output_tokens: 4096 });
+const SUFFIXED = 'acme/large:nitro'; // OpenRouter's row of the base model prices it only under cap_hosts.
 const mock = await startMock({ after });
 
 const EVERYDAY = `
@@ -85,12 +86,13 @@ test(`rollback to ${LAST_RELEASE.version} serves calls after each preset, the ev
     await switchTo(machine, NEW);
     const presets = await presetsOf(machine);
     const models = [machine.stands.model, ...presets.map((preset) => `${preset}-model`)];
-    writeFileSync(join(machine.home, 'prices.json'), JSON.stringify(Object.fromEntries(models.map((model) => [model, PRICE]))));
+    writeFileSync(join(machine.home, 'prices.json'), JSON.stringify(Object.fromEntries([...models, 'openrouter/acme/large'].map((model) => [model, PRICE]))));
     await commands(machine, 'holdfastctl price import prices.json');
     for (const preset of presets) {
         await add(machine, preset);
     }
-    await assertServes(machine, [machine.stands.model]);
+    await machine.ctl('provider', 'route', SUFFIXED, '--to', 'openrouter-1');
+    await assertServes(machine, [machine.stands.model, SUFFIXED]);
     await commands(machine, EVERYDAY);
     await machine.install(NEW);
     await commands(machine, `mv holdfast/data/node lost
@@ -101,7 +103,7 @@ test(`rollback to ${LAST_RELEASE.version} serves calls after each preset, the ev
 
     await switchTo(machine, lastReleasePrograms());
     assert.equal((await machine.ctl('cluster', 'status')).level, LAST_RELEASE.level);
-    await assertServes(machine, [...models, 'best']);
+    await assertServes(machine, [...models, 'best', SUFFIXED]);
     await commands(machine, AFTERWARDS);
 });
 

@@ -242,8 +242,8 @@ static bool check_route(const struct displace_search *s, yyjson_mut_val *route)
         struct target t = target_at(name.p, provider);
         t.route = admin_text_of(route, "model").p;
         t.at.upstream_model = admin_text_of(listed, "upstream_model").p;
-        t.at.caps_hosts = yyjson_mut_is_true(yyjson_mut_obj_get(provider, "cap_hosts"));
-        t.at.caps_auto = yyjson_mut_is_true(yyjson_mut_obj_get(provider, "cap_hosts_auto"));
+        t.at.caps_auto = admin_is_true(provider, "cap_hosts_auto");
+        t.at.caps_hosts = t.at.caps_auto || admin_is_true(provider, "cap_hosts");
         held |= check_target(s, &t);
     }
     return held;
