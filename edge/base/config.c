@@ -156,7 +156,7 @@ static int read_nm_errors(struct base_conf *conf, struct edge_config *c, char *e
 
 static int read_linger_cost(struct base_conf *conf, struct edge_config *c, char *error)
 {
-    const char *cost = base_conf_get(conf, "edge", "linger_cost");
+    const char *cost = base_conf_given(conf, "edge", "linger_cost");
     if (cost != NULL && (proto_money_parse(proto_str_of(cost), &c->linger_cost_nanos) < 0 ||
                          c->linger_cost_nanos < 0))
         return base_conf_fail(conf, "edge", "linger_cost", error, "expected dollars, as 0.01");

@@ -35,7 +35,7 @@ static int read_presidio(struct edge_moderator *m, struct base_conf *conf, const
 {
     const char *language = base_conf_get(conf, section, "language"),
                *entities = base_conf_get(conf, section, "entities"),
-               *threshold = base_conf_get(conf, section, "score_threshold");
+               *threshold = base_conf_given(conf, section, "score_threshold");
     struct proto_text t = proto_text_over(m->options, sizeof m->options);
     if (language != NULL && (*language == '\0' || language[strspn(language, WORD)] != '\0'))
         return base_conf_fail(conf, section, "language", error, "expected one language, as en");

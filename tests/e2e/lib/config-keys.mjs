@@ -24,7 +24,7 @@ const READERS = {
 const OTHER_SECTION = { expression: 'pattern' };
 
 // The ways in which the source reads a key.
-const GETTER = /base_conf_(?:get|need|int|text|bool|path_of|address)\([^,]+,\s+(?:"(?<section>\w+)"|[^,]+),\s+"(?<key>\w+)"/g;
+const GETTER = /base_conf_(?:get|given|need|int|text|bool|path_of|address)\([^,]+,\s+(?:"(?<section>\w+)"|[^,]+),\s+"(?<key>\w+)"/g;
 const WRAPPER = /\bread_(?:field|listen|secret|text)\((?:\w+,\s+)+"(?<key>\w+)"/g;
 const PATH_ROW = /\{"(?<key>\w+)", &c->\w+\}(?=[^]*?base_conf_path_of\(\w+, "(?<section>\w+)")/g;
 const CONSTANT = /const char key\[\] = "(?<key>\w+)"/gi;
@@ -45,6 +45,9 @@ function findAll(pattern) {
 
 const idOf = ({ file, section, key }) => `${file} ${section} ${key}`;
 
+/** Without these keys, a program adapts the value by itself, which it does not do for any number. */
+const AUTOMATIC = ['gather_ms', 'cache_records', 'checkpoint_ms', 'default_max_output'];
+
 /** Maps each numeric key to "DEFAULT (LEAST–MOST)". */
 export function numericKeys() {
     const rows = findAll(NUMBER_ROW).map((row) => ({ ...row, section: /base_conf_ints\(conf, "(\w+)"/.exec(row.rest)?.[1] ?? row.section }));
@@ -54,7 +57,8 @@ export function numericKeys() {
     const calls = findAll(NUMBER_CALL).filter(({ key }) => key !== 'id'); // It is required, so it has no default.
     return new Map([...rows, ...timeouts, ...calls].map((one) => {
         const value = (name) => evaluate(one.source, one[name]);
-        return [idOf(one), `${value('preset')} (${value('least')}–${value('most')})`];
+        const usual = AUTOMATIC.includes(one.key) ? 'auto' : value('preset');
+        return [idOf(one), `${usual} (${value('least')}–${value('most')})`];
     }));
 }
 

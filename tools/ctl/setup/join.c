@@ -348,7 +348,7 @@ static bool logs_are_trimmed(const struct setup *s)
     if (base_conf_load(&conf, disk_path(s->place.dir, "node.conf").text, why) != 0)
         return false;
     const bool trimmed =
-        base_conf_get(conf, "log", "keep_mb") || base_conf_get(conf, "log", "keep_hours");
+        base_conf_given(conf, "log", "keep_mb") || base_conf_given(conf, "log", "keep_hours");
     base_conf_free(conf);
     return trimmed;
 }
