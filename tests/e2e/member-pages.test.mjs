@@ -347,7 +347,7 @@ test('F33_no_page_offers_or_asks_what_its_role_is_refused', async () => {
     const operator = signedIn(url, await stranger(url).start((await cluster.ctl('web')).link));
     for (const [who, absent, offered, only] of [
         [viewer, ['Admin tokens', 'Audit log'], /^(Details .*)$/],
-        [mia, ['Admin tokens', 'Audit log'], /^(Details .*|New key|Connect a client|Copy the lines for the CA|Download the CA|More actions for desk|Revoke <img.*)$/, ['My keys', 'API keys', 'Members', 'Usage']],
+        [mia, ['Admin tokens', 'Audit log'], /^(Details .*|New key|Connect a client|Copy the lines for (the CA|an agent)|Make Holdfast the default|Download the CA|More actions for desk|Revoke <img.*)$/, ['My keys', 'API keys', 'Members', 'Usage']],
         [await withToken('viewer'), ['My keys', 'Admin tokens'], /^(Details .*|Export CSV|Show more)$/, ['Members', 'Audit log']],
     ]) {
         await be(who, 'overview');

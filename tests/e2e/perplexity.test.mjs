@@ -3,12 +3,13 @@
 // OpenAPI description, and the prices of its price list. The tests share one installation.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import test, { after } from 'node:test';
 import OpenAI from 'openai';
+import { root } from './lib/place.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY } from './lib/set-up.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -131,7 +132,7 @@ test('F114 the check of a key at Perplexity does not rely on its public list of 
     assert.match(String(warnings), /the key is unchecked/);
 });
 
-test("F114 a retired API is not reported as a rejected key, and a new URL and API move the provider", async () => {
+test("F114 a retired API is not reported as a rejected key, and the manual's commands move the provider", async () => {
     const { warnings } = await m.ctl('provider', 'add', 'perplexity', '--base-url', HOST, '--key-file', keyFile, '--models', 'sonar');
     assert.match(String(warnings), /has retired this API/);
     await m.ctl('price', 'set', 'sonar', '--input', '1', '--output', '1');
@@ -142,9 +143,10 @@ test("F114 a retired API is not reported as a rejected key, and a new URL and AP
     assert.match(said, /has retired the API.*Keep the key.*routes\.md\./);
     assert.doesNotMatch(said, /refused|Replace/);
 
-    await m.ctl('provider', 'set', 'perplexity', '--base-url', `${HOST}/v1`, '--key-file', keyFile, '--set', 'dialects=responses', '--set', 'trust_cost=auto');
-    await m.ctl('provider', 'route', 'sonar', '--to', `perplexity=${MODEL}`);
-    await m.ctl('price', 'set', `perplexity/${MODEL}`, '--input', '0.25', '--output', '2.5', '--cache-read', '0.0625',
-        '--per-search', '0.0025', '--max-input', '128000', '--max-output', '8192');
+    const [commands] = /If you have a Perplexity provider.*?\n## /s.exec(readFileSync(join(root, 'docs/operate/upgrade-notes.md'), 'utf8'));
+    for (const [, command] of commands.replace(/ \\\n +/g, ' ').matchAll(/^sudo holdfastctl (.*)/gm)) {
+        await m.ctl(...command.replace('https://api.perplexity.ai', HOST).replace('perplexity.key', keyFile).split(' '));
+    }
+    await m.ctl('provider', 'set', 'perplexity', '--set', 'trust_cost=auto'); // That is the default only at the real host.
     await checkChats('sonar');
 });
