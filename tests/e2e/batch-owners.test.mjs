@@ -377,7 +377,10 @@ async function recreateAtMock(t, stored) {
     const atMock = { edgeUrl: () => rig.mock.origin, openai: (_, apiKey) => new OpenAI({ baseURL: rig.mock.href, apiKey }) };
     const toMock = [];
     for (const oldIds of stored) {
-        const made = await clientsOf(atMock, 'mock-provider-key').make();
+        const clients = clientsOf(atMock, 'mock-provider-key');
+        const made = await clients.make();
+        await rig.control('end'); // Earlier tests have told the mock to keep its batches running.
+        ({ output_file_id: made.output, error_file_id: made.errors } = await clients.openai.batches.retrieve(made.batch));
         toMock.push(...Object.entries(oldIds).map(([name, id]) => [id, made[name]]));
     }
     const fromMock = toMock.map((pair) => pair.toReversed());
