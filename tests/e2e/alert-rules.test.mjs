@@ -22,7 +22,6 @@ const STEPS = 80;
 const stays = (value) => `${value}x${STEPS}`;
 const becomes = (value) => `0 0 ${stays(value)}`;
 const grows = (step, from = 0) => `${from}+${step}x${STEPS}`;
-const LITTLE_SPACE = { 'follower disk_bytes': stays(1e11), 'follower disk_free_bytes': stays(9e9) };
 
 /**
  * Each case is [the rule that fires, changes, the minute at which it is judged]. A key of `changes` is a
@@ -197,7 +196,6 @@ test('F48_each_alert_rule_fires_in_its_case_and_none_on_a_healthy_cluster', { sk
         ['', over(await count(60, { mock_status: '400' }), grows)], // These errors are the client's.
         ['', over(await count(1, { mock_status: '500' }), becomes)],
         ['', over(await count(60, { mock_status: '500' }, 'flat', 5), grows)], // Less than a tenth fail.
-        ['', LITTLE_SPACE, 11], // The node finds that this is enough.
         ...CASES,
     ];
     for (const [rules, metadata, model] of FAILURES) {

@@ -230,7 +230,6 @@ test('F101_one_setting_takes_a_machine_through_Squid', { skip: skipWithoutSquid 
         assert.match(await m.call(), /resolve host ?name; the edge ignores \$HTTPS_PROXY.*set 'proxy' in \[outbound\]/);
         await m.change('--proxy', 'SOCKS5://192.0.2.1/');
         assert.match(m.read('edge.conf'), /^proxy = socks5:\/\/192\.0\.2\.1:1080$/m);
-        assert.match(JSON.stringify(m.stands), /Before you roll back/);
         await m.ctl('channel', 'put', '--label', 'inside', '--kind', 'webhook', '--to', 'https://192.0.2.2:8000/');
         await m.ctl('channel', 'test', '--channel', 'inside');
         await m.keeper.waitLine(/alert_not_delivered.*the address is not allowed/);

@@ -84,6 +84,17 @@ test('F33_a_demotion_acts_at_once_on_sessions_tokens_and_invitations_at_every_ed
     signedIn(url, await stranger(url).send('invite/accept', { token: link, name: tell(`Ann ${word()}`) }));
 });
 
+test('F35_no_token_or_link_has_the_role_owner', async () => {
+    const org = await Tenant.create(cluster, word());
+    const head = { cred: cluster.operatorToken(), org: org.org };
+    const codesFor = async (role) => (await port.batch([
+        ['token_create', head, { ...named(credential('ad')), label: word(), role }],
+        ['link_make', head, { secret: sha256(word()), role, ttl_s: 60 }],
+    ])).map(({ code }) => code);
+    assert.deepEqual(await codesFor(ROLE.owner), ['MALFORMED', 'MALFORMED']);
+    assert.deepEqual(await codesFor(ROLE.admin), ['OK', 'OK']);
+});
+
 test('F35_the_last_owner_stays', async () => {
     const { org, owner } = await found();
     const { member } = owner;
@@ -276,15 +287,4 @@ test('F32_no_file_has_an_address_a_name_a_password_or_a_link', async () => {
         control.add(bytes.includes('in clear') && name.split('/')[0]);
     }
     assert.deepEqual(['data', 'archive', 'backup', 'replay.log'].filter((name) => !control.has(name)), [], 'the search finds an org\'s name');
-});
-
-test('F35_no_token_or_link_has_the_role_owner', async () => {
-    const org = await Tenant.create(cluster, word());
-    const head = { cred: cluster.operatorToken(), org: org.org };
-    const codesFor = async (role) => (await port.batch([
-        ['token_create', head, { ...named(credential('ad')), label: word(), role }],
-        ['link_make', head, { secret: sha256(word()), role, ttl_s: 60 }],
-    ])).map(({ code }) => code);
-    assert.deepEqual(await codesFor(ROLE.owner), ['MALFORMED', 'MALFORMED']);
-    assert.deepEqual(await codesFor(ROLE.admin), ['OK', 'OK']);
 });
