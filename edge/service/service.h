@@ -42,7 +42,7 @@ struct edge_service {
     /* This selects the service's token. Each token is configured in its own section, such as
      * [people]. The service runs only if the configuration has that section. */
     enum edge_token_id token_id;
-    bool on_web; /* The service runs on the worker that has the admin port. */
+    bool on_web;       /* The service runs on the worker that has the admin port. */
     uint8_t due_query; /* This query lists the work that is due. */
     /* At most this many jobs run at once. Further work waits in the ledger. */
     unsigned jobs_max;

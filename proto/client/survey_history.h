@@ -20,8 +20,8 @@ struct survey_log {
     int64_t percent;
     char trouble[PROTO_REASON_MAX + 1]; /* why the fetching keeps failing; "": it does not */
     struct survey_archive {
-        bool unread;          /* The node has just started, and has yet to read it. */
-        uint64_t first, last; /* 0: it has no entries */
+        bool unread;                       /* The node has just started, and has yet to read it. */
+        uint64_t first, last;              /* 0: it has no entries */
         char folder[PROTO_REASON_MAX + 1]; /* "": the node has none */
         struct archive_trouble trouble;
     } archive;

@@ -20,7 +20,7 @@ enum {
      * It does not know [web] operator_org, so that service asks for the people there. A page can be
      * empty although another one follows. */
     PROTO_AUDIT_OF_PROVIDERS = 2,
-    PROTO_AUDIT_SCAN = 1024,             /* One such page looks at no more entries. */
+    PROTO_AUDIT_SCAN = 1024, /* One such page looks at no more entries. */
 };
 
 static inline bool proto_asks_for_provider_changes(const struct proto_query_head *q)

@@ -158,7 +158,11 @@ export async function startStored(t, options) {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.after(() => server.close().closeAllConnections());
     const url = `http://127.0.0.1:${server.address().port}`;
-    const cluster = Cluster.make(t, { nodes: 1, providerUrl: `${url}/v1`, env: { PROVIDER_KEY: 'the-key-of-the-operator' }, ...options });
+    const cluster = Cluster.make(t, {
+        nodes: 1, providerUrl: `${url}/v1`, env: { PROVIDER_KEY: 'the-key-of-the-operator' },
+        edgeSettings: 'hold_wait_ms = 0', // In a burst, no call ends before each one is held or refused.
+        ...options,
+    });
     await cluster.init();
     writeFileSync(join(cluster.dir, 'notes.key'), 'a5'.repeat(32), { mode: 0o600 });
     for (let n = 1; n <= cluster.size.edges; n++) {
