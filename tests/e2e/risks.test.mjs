@@ -5,7 +5,6 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import test from 'node:test';
 import { Apart } from './lib/apart.mjs';
-import { Cluster } from './lib/cluster.mjs';
 import { FastClock } from './lib/fast-clock.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { importPrices, priced } from './lib/tenant.mjs';
