@@ -522,6 +522,12 @@ enum proto_reserve_flag {
     PROTO_RESERVE_LEASED = 64,   /* the caller renews the call's lease (ledger/core/lease.h) */
     PROTO_RESERVE_FLAGS = 127,   /* all of them */
 };
+/* How much of a candidate's `wanted` a hold may get (ledger/core/larger_hold.h). */
+enum proto_share {
+    PROTO_SHARE_SMALL = 0,     /* all open holds stay within a twentieth of the unspent money */
+    PROTO_SHARE_OPTIONAL = 1,  /* they stay within a quarter of it */
+    PROTO_SHARE_OWN_LIMIT = 2, /* the same, or all if that is at most a quarter of the free money */
+};
 /* Holds money for one call. The hold's id is the id of this command.
  * token: a random secret of the caller. It authorises settle, release and extend.
  * candidates: one without a model is a direct client's: budgets of models do not apply, and its
@@ -552,7 +558,8 @@ enum proto_reserve_flag {
  * alone: a bit for each candidate that runs without them.
  * waits, least_amount: after which refusals for money the caller will ask again (tentative.h).
  * reroutes: the caller tries another target if a provider's budget refuses, so no call is refused.
- * reroutes_limited: the same for a provider's rate limit. */
+ * reroutes_limited: the same for a provider's rate limit.
+ * share: enum proto_share. */
 #define PROTO_FIELDS_reserve(F)                                                                    \
     F(SECRET, token, 0)                                                                            \
     F(U32, price_version, 0)                                                                       \
@@ -583,7 +590,9 @@ enum proto_reserve_flag {
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
     F(BOOL, reroutes, 0)                                                                           \
     F(LEVEL, provider_limits, PROTO_LEVEL_RATE_MODELS)                                             \
-    F(BOOL, reroutes_limited, 0)
+    F(BOOL, reroutes_limited, 0)                                                                   \
+    F(LEVEL, optional_parts, PROTO_LEVEL_OPTIONAL)                                                 \
+    F(U8, share, 0)
 PROTO_DECLARE(reserve)
 
 enum proto_cost_source {

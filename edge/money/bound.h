@@ -52,6 +52,9 @@ struct edge_bound {
     /* The edge sends this output limit to the provider. It limits the tokens of each answer; a
      * request may ask for several answers (choices). */
     int64_t max_output;
+    /* The call would end here without the edge: at the client's, the operator's or the model's
+     * limit, or at the end of the context window. INT64_MAX: none of those is known. */
+    int64_t full_output;
     /* If max_output was raised for a stream, this is what it was before. Otherwise it is 0. */
     int64_t default_output;
     struct edge_raise raise;
@@ -171,6 +174,13 @@ static inline int64_t edge_bound_beside_count(const struct edge_bound *b,
 static inline bool edge_bound_is_own(const struct edge_bound *b, const struct edge_call *call)
 {
     return b->max_output != 0 && b->max_output != call->max_output && !call->amends.no_bound;
+}
+
+/* Returns whether the edge has chosen or lowered the output bound, so that an answer which reaches
+ * it is shorter than the provider would have made it. */
+static inline bool edge_bound_shortens(const struct edge_bound *b)
+{
+    return b->max_output > 0 && b->max_output < b->full_output;
 }
 
 /* Sets the input token counts of `b`, and b->flags. The caller must set b->max_output first. Sets
