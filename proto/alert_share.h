@@ -10,7 +10,7 @@
 #include "proto/budget.h"
 
 /* The ledger stores these numbers. */
-enum proto_share {
+enum proto_alert_share {
     PROTO_SHARE_NONE,    /* of an item that is older than PROTO_LEVEL_ALERT_SHARES */
     PROTO_SHARE_GENERAL, /* the balance, payments, providers, certificates and tests */
     PROTO_SHARE_CLUSTER, /* troubles and their ends */
