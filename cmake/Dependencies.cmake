@@ -67,6 +67,7 @@ hf_library(uv uv.h uv)
 hf_library(llhttp llhttp.h llhttp)
 hf_library(yyjson yyjson.h yyjson)
 hf_library(curl curl/curl.h curl)
+hf_library(crypto openssl/crypto.h crypto)   # OpenSSL without its TLS
 hf_library(openssl openssl/ssl.h ssl crypto) # serves HTTPS, and is the TLS library of libcurl
 hf_library(inih ini.h inih)
 hf_library(zlib zlib.h z)

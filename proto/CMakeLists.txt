@@ -1,15 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 add_library(holdfast_base STATIC base/buf.c base/check.c base/conf.c base/descriptors.c base/file.c base/log.c base/loopback.c base/pages.c base/random.c
-                                 base/atomic_file.c base/broker.c base/url.c base/web_page.c
-                                 base/hosts.c base/outbound.c base/proxy.c base/proxy_login.c base/range.c
+                                 base/atomic_file.c base/broker.c base/range.c base/web_page.c
                                  base/folder_id.c base/shipped.c base/started.c base/typed.c)
 target_link_libraries(holdfast_base PRIVATE hf::inih hf::utf8proc)
 
+# What needs libcurl's URL parser. The ledger does not link it.
+add_library(holdfast_url STATIC base/hosts.c base/outbound.c base/proxy.c base/proxy_login.c base/url.c)
+target_link_libraries(holdfast_url PUBLIC holdfast_base PRIVATE hf::curl)
+
 # What both sides say and what the log holds: pure, no I/O, no clock.
 add_library(holdfast_proto STATIC access.c alert.c batch.c budget.c chain.c child_key.c codes.c
-    command.c envelope.c family.c forecast.c guardrail.c hash_many.c health.c key.c level.c money.c
+    command.c envelope.c family.c forecast.c guardrail.c hash.c hash_many.c health.c key.c level.c money.c
     price.c query.c reshape.c result.c role.c text.c usage.c window.c wire.c zone.c)
-target_link_libraries(holdfast_proto PUBLIC holdfast_base hf::nettle hf::msgpack)
+target_link_libraries(holdfast_proto PUBLIC holdfast_base hf::msgpack PRIVATE hf::crypto)
 
 # For programs that seal or open what the ledger may only keep. The ledger does not link it.
 add_library(holdfast_vault STATIC address.c alias.c foreign.c providers_key.c vault.c)

@@ -247,11 +247,12 @@ bool courier_config_allows_proxy(const struct courier_config *c, const char *url
     static const char slack_and_teams[] = "hooks.slack.com, hooks.slack-gov.com, "
                                           "*.environment.api.powerplatform.com, "
                                           "*.logic.azure.com, *.webhook.office.com";
-    if (strncmp(url, "https://", 8) != 0)
+    struct base_url parsed;
+    if (!base_url_is_https(url) || !base_url_parse(&parsed, url))
         return false;
-    if (c->allowed_names != NULL && base_hosts_match(c->allowed_names, url, BASE_HOSTS_EXACT))
+    if (c->allowed_names != NULL && base_hosts_match(c->allowed_names, &parsed, BASE_HOSTS_EXACT))
         return true;
-    return base_hosts_match(slack_and_teams, url, BASE_HOSTS_EXACT);
+    return base_hosts_match(slack_and_teams, &parsed, BASE_HOSTS_EXACT);
 }
 
 struct courier_config *courier_config_copy(const struct courier_config *from)

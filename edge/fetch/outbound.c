@@ -47,9 +47,11 @@ int fetch_outbound_set(const struct base_outbound *settings)
 const struct fetch_proxy *fetch_outbound_proxy(const char *url)
 {
     const struct version *v = newest;
-    if (v == NULL || !base_outbound_is_proxied(&v->settings, url))
+    struct base_url parsed;
+    if (v == NULL || v->proxy.url[0] == '\0')
         return NULL;
-    return &v->proxy;
+    (void)base_url_parse(&parsed, url);
+    return base_outbound_is_proxied(&v->settings, &parsed) ? &v->proxy : NULL;
 }
 
 void fetch_outbound_name_ignored(const char *url, char *why, size_t cap)
@@ -57,7 +59,9 @@ void fetch_outbound_name_ignored(const char *url, char *why, size_t cap)
     const struct version *v = newest;
     const bool has_proxy = v != NULL && v->proxy.url[0] != '\0';
     const char *variable = base_outbound_variable();
-    if (variable == NULL || has_proxy || base_outbound_is_local(url))
+    struct base_url parsed;
+    if (variable == NULL || has_proxy || !base_url_parse(&parsed, url) ||
+        base_outbound_is_local(&parsed))
         return;
     const size_t n = strlen(why);
     (void)snprintf(why + n, cap - n, "; the edge ignores $%s, and [outbound] has no proxy",

@@ -179,7 +179,7 @@ bool edge_local_price_is_misplaced(const struct edge_route *route)
     /* A section may keep its `kind` when it gets another base_url. */
     static const char own_servers[] = "vllm llamacpp ollama other";
     return !edge_kind_matches(own_servers, provider->kind->name) ||
-           !edge_kind_matches(own_servers, edge_kind_of_url(provider->server.base_url)->name);
+           !edge_kind_matches(own_servers, edge_kind_of_url(&provider->url)->name);
 }
 
 bool edge_spelling_matters(const struct edge_targets *targets)

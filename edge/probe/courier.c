@@ -57,11 +57,12 @@ static bool find_token(const struct probe_services *s)
 
 static bool find_heads(const struct courier_config *c)
 {
-    char host[sizeof c->heads_url];
+    struct base_url url;
     struct addrinfo *list = NULL;
     bool allowed = false;
-    if (!base_url_host(c->heads_url, host, sizeof host) || strchr(c->heads_url, '@') != NULL)
+    if (!base_url_parse(&url, c->heads_url) || url.has_login)
         return true;
+    const char *host = url.host;
     const bool has_proxy = fetch_outbound_proxy(c->heads_url) != NULL;
     if (has_proxy && courier_config_allows_proxy(c, c->heads_url)) {
         probe_print("  ok        heads_url       ", "The courier may post to %s, by the proxy.",

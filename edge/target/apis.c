@@ -17,13 +17,13 @@ const char *edge_apis_of_kind(const struct edge_provider_kind *kind, const char 
     return preset->dialects;
 }
 
-bool edge_apis_are_default(const struct edge_provider_kind *kind, const char *url)
+bool edge_apis_are_default(const struct edge_provider_kind *kind, const struct base_url *url)
 {
     const struct provider_preset *preset = provider_preset_named(kind->name);
     /* These kinds name an API, whatever host serves it. */
     if (preset == &provider_presets[PRESET_openai] || preset == &provider_presets[PRESET_anthropic])
         return true;
-    if (kind->hosts_claude && strstr(url, "/anthropic/") != NULL)
+    if (kind->hosts_claude && strstr(url->path, "/anthropic/") != NULL)
         return true;
-    return strstr(url, "://") != NULL && strcmp(edge_kind_of_url(url)->name, kind->name) == 0;
+    return strcmp(edge_kind_of_url(url)->name, kind->name) == 0;
 }

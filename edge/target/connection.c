@@ -131,8 +131,9 @@ int edge_connection_read_way(struct fetch_server *server, struct base_conf *conf
     return rc == 0 ? edge_connection_read_proxy(&server->proxy, conf, section, error) : rc;
 }
 
-int edge_connection_read(struct fetch_server *server, const struct schema_provider_values *v,
-                         struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR])
+int edge_connection_read(struct fetch_server *server, struct base_url *url,
+                         const struct schema_provider_values *v, struct base_conf *conf,
+                         const char *section, char error[BASE_CONF_ERROR])
 {
     server->http2 = v->http2.number;
     server->trusts_variables = true;
@@ -140,6 +141,9 @@ int edge_connection_read(struct fetch_server *server, const struct schema_provid
     const int rc = read_url(conf, section, v->base_url.text, &server->base_url, error);
     if (rc < 0)
         return rc;
+    /* One such provider does not keep the edge from serving the others. */
+    if (!base_url_parse(url, server->base_url))
+        base_conf_warn(conf, section, "base_url", "it is not a valid URL, so every call will fail");
     return edge_connection_read_way(server, conf, section, error);
 }
 

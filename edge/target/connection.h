@@ -7,13 +7,15 @@
 #define HOLDFAST_EDGE_TARGET_CONNECTION_H
 
 #include "edge/fetch/fetch.h"
+#include "proto/base/url.h"
 #include "proto/provider/schema.h"
 
-/* Reads all connection settings except the credential into *server, which must be zeroed. Call
- * edge_connection_close afterwards, even on failure. */
+/* Reads all connection settings except the credential into *server, which must be zeroed. *url gets
+ * the parts of its base_url. Call edge_connection_close afterwards, even on failure. */
 __attribute__((warn_unused_result)) int
-edge_connection_read(struct fetch_server *server, const struct schema_provider_values *v,
-                     struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR]);
+edge_connection_read(struct fetch_server *server, struct base_url *url,
+                     const struct schema_provider_values *v, struct base_conf *conf,
+                     const char *section, char error[BASE_CONF_ERROR]);
 /* Works like edge_connection_read, but reads only the CA file and the proxy settings. */
 __attribute__((warn_unused_result)) int edge_connection_read_way(struct fetch_server *server,
                                                                  struct base_conf *conf,

@@ -89,14 +89,12 @@ bool edge_kind_matches(const char *patterns, const char *name)
     return false;
 }
 
-const struct edge_provider_kind *edge_kind_of_url(const char *url)
+const struct edge_provider_kind *edge_kind_of_url(const struct base_url *url)
 {
-    char host[HOST_BYTES], with_port[HOST_BYTES];
-    const char *at = strstr(url, "://") + 3;
-    (void)snprintf(host, sizeof host, "%.*s", (int)strcspn(at, ":/"), at);
-    (void)snprintf(with_port, sizeof with_port, "%.*s", (int)strcspn(at, "/"), at);
+    char address[BASE_URL_ADDRESS_BYTES];
+    base_url_address(url, address);
     const struct edge_provider_kind *kind = kinds;
-    while (!edge_kind_matches(kind->hosts, host) && !edge_kind_matches(kind->hosts, with_port))
+    while (!edge_kind_matches(kind->hosts, url->host) && !edge_kind_matches(kind->hosts, address))
         kind++;
     return kind;
 }

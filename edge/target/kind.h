@@ -10,6 +10,7 @@
 #ifndef HOLDFAST_EDGE_TARGET_KIND_H
 #define HOLDFAST_EDGE_TARGET_KIND_H
 
+#include "proto/base/url.h"
 #include "proto/text.h"
 
 /* Says which field of a chat request carries the limit on output tokens. */
@@ -104,8 +105,8 @@ struct edge_provider_kind {
 
 /* Returns the kind with this name, or NULL if there is none. */
 const struct edge_provider_kind *edge_kind_named(const char *name);
-/* Returns the kind of the URL's host, or "other" for an unknown host. The URL needs a scheme. */
-const struct edge_provider_kind *edge_kind_of_url(const char *url);
+/* Returns the kind of the URL's host, or "other" for an unknown host. */
+const struct edge_provider_kind *edge_kind_of_url(const struct base_url *url);
 /* Returns whether a host or a model matches one of the space-separated shell patterns. */
 bool edge_kind_matches(const char *patterns, const char *name);
 /* Writes the names of all kinds, as "openai, azure, ...". */

@@ -32,7 +32,7 @@ static int read_kind(const struct reading *r, struct edge_provider *p)
 {
     char names[BASE_CONF_ERROR];
     const char *name = r->values.kind.text;
-    p->kind = name != NULL ? edge_kind_named(name) : edge_kind_of_url(p->server.base_url);
+    p->kind = name != NULL ? edge_kind_named(name) : edge_kind_of_url(&p->url);
     if (p->kind != NULL) {
         p->plain_host = provider_plain_host(p->name, p->kind->name, p->server.base_url);
         return 0;
@@ -265,7 +265,7 @@ static int read_dialects(const struct reading *r, struct edge_provider *p)
     const char *list = r->values.dialects.text;
     if (list == NULL && edge_path_is_vertex(p))
         list = "chat gemini";
-    if (list == NULL && edge_apis_are_default(p->kind, p->server.base_url))
+    if (list == NULL && edge_apis_are_default(p->kind, &p->url))
         list = edge_apis_of_kind(p->kind, p->server.base_url);
     if (list == NULL)
         return 0;
@@ -370,7 +370,7 @@ static int read_cost(const struct reading *r, struct edge_provider *p)
 
 static int read_connection(const struct reading *r, struct edge_provider *p)
 {
-    return edge_connection_read(&p->server, &r->values, r->conf, r->section, r->error);
+    return edge_connection_read(&p->server, &p->url, &r->values, r->conf, r->section, r->error);
 }
 
 static int read_extras(const struct reading *r, struct edge_provider *p)

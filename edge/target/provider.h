@@ -36,6 +36,7 @@ struct edge_provider {
     const struct edge_provider_kind *kind;
     const struct provider_preset *plain_host; /* See provider_plain_host; it may be NULL. */
     struct fetch_server server;
+    struct base_url url; /* The parts of server.base_url. */
     struct edge_extras extras;
     struct edge_passed passed;
     enum edge_layout layout;

@@ -33,9 +33,11 @@ static bool has_name(X509 *certificate, const char *host)
 static void compare(struct edge_config *config, const char *section, const char *file,
                     const char *url)
 {
-    char host[sizeof config->missing_name], warning[4 * BASE_CONF_ERROR];
-    if (file == NULL || !base_url_host(url, host, sizeof host))
+    char warning[4 * BASE_CONF_ERROR];
+    struct base_url parsed;
+    if (file == NULL || !base_url_parse(&parsed, url))
         return;
+    const char *host = parsed.host;
     X509 *certificate = edge_certificate_read(file);
     if (certificate != NULL && !has_name(certificate, host)) {
         (void)snprintf(warning, sizeof warning,

@@ -204,7 +204,7 @@ static bool others_are_elsewhere(const struct node_config *c)
     for (unsigned i = 0; i < c->cluster.n_nodes; i++)
         if (c->cluster.nodes[i].id != c->id &&
             base_address_split(c->cluster.nodes[i].peer, host, sizeof host, &port) &&
-            !base_is_loopback(host))
+            !base_resolves_to_loopback(host))
             return true;
     return false;
 }

@@ -8,7 +8,7 @@
 #include <ctype.h>
 #include <stdio.h>
 
-enum { NAME_MAX_BYTES = 253, HTTP_PORT = 80, HTTPS_PORT = 443 };
+enum { NAME_MAX_BYTES = 253 };
 
 struct host {
     enum base_hosts_kind kind;
@@ -59,27 +59,6 @@ static struct host read_entry(const char *text)
     return h;
 }
 
-static struct host host_of_url(const char *url)
-{
-    char text[BASE_HOSTS_ENTRY_MAX];
-    const char *start = base_after(url + strcspn(url, ":"), "://");
-    if (start == NULL)
-        return (struct host){.kind = BASE_HOSTS_INVALID};
-    const size_t login = strcspn(start, "@/?#\\");
-    if (start[login] == '@')
-        start += login + 1;
-    const size_t n = strcspn(start, "/?#");
-    if (n >= sizeof text)
-        return (struct host){.kind = BASE_HOSTS_INVALID};
-    (void)snprintf(text, sizeof text, "%.*s", (int)n, start);
-    struct host h = read_host(text);
-    if (h.port == 0 && base_starts_with(url, "https:"))
-        h.port = HTTPS_PORT;
-    if (h.port == 0 && base_starts_with(url, "http:"))
-        h.port = HTTP_PORT;
-    return h;
-}
-
 static bool is_subdomain(const char *name, const char *domain)
 {
     const size_t n = strlen(name), m = strlen(domain);
@@ -120,10 +99,11 @@ enum base_hosts_kind base_hosts_kind_of(const char *entry)
     return read_entry(entry).kind;
 }
 
-bool base_hosts_match(const char *list, const char *url, enum base_hosts_rule rule)
+bool base_hosts_match(const char *list, const struct base_url *url, enum base_hosts_rule rule)
 {
     char text[BASE_HOSTS_ENTRY_MAX];
-    const struct host host = host_of_url(url);
+    struct host host = read_host(url->host);
+    host.port = url->port;
     while (base_hosts_next(&list, text)) {
         const struct host entry = read_entry(text);
         if (matches(&entry, &host, rule))

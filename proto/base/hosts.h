@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_PROTO_BASE_HOSTS_H
 #define HOLDFAST_PROTO_BASE_HOSTS_H
 
-#include <stdbool.h>
+#include "proto/base/url.h"
 
 enum { BASE_HOSTS_ENTRY_MAX = 272 }; /* The longest name, with a wildcard and a port, fits. */
 
@@ -22,7 +22,7 @@ enum base_hosts_rule {
 /* Takes the next entry from *list. Returns false at the list's end. */
 bool base_hosts_next(const char **list, char entry[BASE_HOSTS_ENTRY_MAX]);
 enum base_hosts_kind base_hosts_kind_of(const char *entry);
-/* A host that parsers could read in different ways, such as an escaped one, matches only "*". */
-bool base_hosts_match(const char *list, const char *url, enum base_hosts_rule rule);
+/* A host that is neither an address nor a plain ASCII name matches only "*". */
+bool base_hosts_match(const char *list, const struct base_url *url, enum base_hosts_rule rule);
 
 #endif

@@ -10,6 +10,23 @@
 #include <strings.h>
 #include <unistd.h>
 
+bool base_is_loopback(const char *host)
+{
+    struct in_addr v4;
+    struct in6_addr v6;
+    if (inet_pton(AF_INET, host, &v4) == 1)
+        return ntohl(v4.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+    if (inet_pton(AF_INET6, host, &v6) == 1)
+        return base_address_is_loopback(&v6);
+    return strcasecmp(host, "localhost") == 0;
+}
+
+bool base_address_is_loopback(const struct in6_addr *address)
+{
+    return IN6_IS_ADDR_LOOPBACK(address) ||
+           (IN6_IS_ADDR_V4MAPPED(address) && address->s6_addr[12] == IN_LOOPBACKNET);
+}
+
 /* Whether any address of the host is on loopback: a listener may take just that one. */
 static bool find_loopback(const char *host, int flags, char address[INET6_ADDRSTRLEN])
 {
@@ -21,12 +38,12 @@ static bool find_loopback(const char *host, int flags, char address[INET6_ADDRST
     for (const struct addrinfo *a = found; a && !loopback; a = a->ai_next)
         loopback = getnameinfo(a->ai_addr, a->ai_addrlen, address, INET6_ADDRSTRLEN, NULL, 0,
                                NI_NUMERICHOST) == 0 &&
-                   (strncmp(address, "127.", 4) == 0 || strcmp(address, "::1") == 0);
+                   base_is_loopback(address);
     freeaddrinfo(found);
     return loopback;
 }
 
-bool base_is_loopback(const char *host)
+bool base_resolves_to_loopback(const char *host)
 {
     char address[INET6_ADDRSTRLEN];
     return find_loopback(host, 0, address);

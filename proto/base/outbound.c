@@ -13,14 +13,15 @@ bool base_outbound_is_set(const struct base_outbound *o)
     return o->proxy.url[0] != '\0' || o->extra_ca[0] != '\0' || o->from_environment;
 }
 
-bool base_outbound_is_local(const char *url)
+bool base_outbound_is_local(const struct base_url *url)
 {
-    static const char local[] = "localhost, 127.0.0.0/8, 0.0.0.0, ::/127, 169.254.0.0/16, "
-                                "fe80::/10, fd00:ec2::/32, metadata.google.internal";
-    return base_hosts_match(local, url, BASE_HOSTS_DOMAINS);
+    /* "localhost" stands here for its subdomains, and for its form with a final dot. */
+    static const char local[] = "localhost, 0.0.0.0, ::, 169.254.0.0/16, fe80::/10, "
+                                "fd00:ec2::/32, metadata.google.internal";
+    return base_url_is_loopback(url) || base_hosts_match(local, url, BASE_HOSTS_DOMAINS);
 }
 
-bool base_outbound_is_proxied(const struct base_outbound *o, const char *url)
+bool base_outbound_is_proxied(const struct base_outbound *o, const struct base_url *url)
 {
     return o->proxy.url[0] != '\0' && !base_outbound_is_local(url) &&
            !base_hosts_match(o->no_proxy, url, BASE_HOSTS_DOMAINS);

@@ -6,6 +6,7 @@
 #define HOLDFAST_PROTO_BASE_OUTBOUND_H
 
 #include "proto/base/proxy.h"
+#include "proto/base/url.h"
 
 #define BASE_OUTBOUND "outbound"
 
@@ -25,10 +26,10 @@ base_outbound_read(struct base_outbound *o, struct base_conf *conf, char error[B
 /* Returns whether the section has any effect. */
 bool base_outbound_is_set(const struct base_outbound *o);
 /* Returns whether a request to `url` goes through the proxy. */
-bool base_outbound_is_proxied(const struct base_outbound *o, const char *url);
+bool base_outbound_is_proxied(const struct base_outbound *o, const struct base_url *url);
 /* Returns whether `url` leads to this machine or to a cloud's metadata server. A proxy would ask
  * its own machine instead. */
-bool base_outbound_is_local(const char *url);
+bool base_outbound_is_local(const struct base_url *url);
 
 /* Returns "https_proxy" or "HTTPS_PROXY" if that variable has a value, and otherwise NULL. */
 const char *base_outbound_variable(void);

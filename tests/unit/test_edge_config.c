@@ -220,8 +220,11 @@ static void F29_the_host_shows_the_kind(void **state)
         {"http://[::1]:11434/v1", "ollama"},
         {"https://api.openai.com.example.org/v1", "other"},
         {"https://example.org/api.x.ai", "other"}};
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
-        assert_string_equal(edge_kind_of_url(rows[i][0])->name, rows[i][1]);
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct base_url url;
+        assert_true(base_url_parse(&url, rows[i][0]));
+        assert_string_equal(edge_kind_of_url(&url)->name, rows[i][1]);
+    }
 }
 
 static void the_longest_header_prefix_cuts_no_name(void **state)

@@ -16,6 +16,13 @@ struct row {
     bool is_proxied;
 };
 
+static bool is_proxied(const struct base_outbound *o, const char *text)
+{
+    struct base_url url;
+    assert_true(base_url_parse(&url, text));
+    return base_outbound_is_proxied(o, &url);
+}
+
 static void F101_loopback_metadata_and_exceptions_are_direct(void **state)
 {
     static const struct row rows[] = {
@@ -44,10 +51,10 @@ static void F101_loopback_metadata_and_exceptions_are_direct(void **state)
     (void)state;
     base_outbound_except(&o, " .corp.test,gpu 10.1.0.0/16,,fd01::/16\none.test:443", "no_proxy");
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
-        if (base_outbound_is_proxied(&o, rows[i].url) != rows[i].is_proxied)
+        if (is_proxied(&o, rows[i].url) != rows[i].is_proxied)
             fail_msg("%s", rows[i].url);
     base_outbound_except(&o, "*", "no_proxy");
-    assert_false(base_outbound_is_proxied(&o, rows[0].url));
+    assert_false(is_proxied(&o, rows[0].url));
 }
 
 static void F101_exceptions_beyond_the_limit_are_left_out_whole(void **state)

@@ -75,8 +75,11 @@ static void F80_each_preset_is_the_kind_of_its_url(void **state)
             continue;
         }
         assert_non_null(edge_kind_named(p->name));
-        if (p->base_url != NULL)
-            assert_ptr_equal(edge_kind_of_url(p->base_url), edge_kind_named(p->name));
+        if (p->base_url != NULL) {
+            struct base_url url;
+            assert_true(base_url_parse(&url, p->base_url));
+            assert_ptr_equal(edge_kind_of_url(&url), edge_kind_named(p->name));
+        }
     }
 }
 

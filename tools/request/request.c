@@ -1,7 +1,4 @@
-/* SPDX-License-Identifier: Apache-2.0
- * libcurl is loaded at run time. If it were linked, every command of holdfastctl would wait for
- * its many dependencies to load.
- */
+/* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/request/request.h"
 
 #include "proto/base/clock.h"
@@ -12,7 +9,6 @@
 #include "proto/net/pem.h"
 
 #include <curl/curl.h>
-#include <dlfcn.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,46 +16,19 @@
 
 _Static_assert(REQUEST_WHY_MAX >= CURL_ERROR_SIZE, "libcurl writes its error there");
 
-#define LIBCURL_FUNCTIONS(X)                                                                       \
-    X(easy_cleanup)                                                                                \
-    X(easy_getinfo)                                                                                \
-    X(easy_init)                                                                                   \
-    X(easy_perform)                                                                                \
-    X(easy_setopt) X(easy_strerror) X(free) X(url) X(url_cleanup) X(url_dup) X(url_get) X(url_set)
-
-static struct {
-#define X(name) __typeof__(curl_##name) *(name);
-    LIBCURL_FUNCTIONS(X)
-#undef X
-} libcurl;
-
-static bool load(void *library, const char *name, void *function)
-{
-    void *found = dlsym(library, name);
-    memcpy(function, (const void *)&found, sizeof found);
-    return found != NULL;
-}
-
 const char *request_open(struct request *r)
 {
-    void *library = dlopen("libcurl.so.4", RTLD_NOW);
-    if (!library)
-        library = dlopen("libcurl-gnutls.so.4", RTLD_NOW);
-#define X(name) || !load(library, "curl_" #name, (void *)&libcurl.name)
-    if (!library LIBCURL_FUNCTIONS(X))
-        return dlerror();
-#undef X
-    r->easy = libcurl.easy_init();
-    r->url = libcurl.url();
+    r->easy = curl_easy_init();
+    r->url = curl_url();
     return r->easy && r->url ? NULL : "no memory";
 }
 
 void request_close(struct request *r)
 {
     if (r->easy)
-        libcurl.easy_cleanup(r->easy);
+        curl_easy_cleanup(r->easy);
     if (r->url)
-        libcurl.url_cleanup(r->url);
+        curl_url_cleanup(r->url);
     if (r->outbound)
         explicit_bzero(r->outbound, sizeof *r->outbound);
     free(r->outbound);
@@ -72,21 +41,21 @@ static bool has_part(const struct request *r, CURLUPart part, const char *expect
 {
     char *text = NULL;
     const bool has =
-        libcurl.url_get(r->url, part, &text, 0) == CURLUE_OK && strcmp(text, expected) == 0;
-    libcurl.free(text);
+        curl_url_get(r->url, part, &text, 0) == CURLUE_OK && strcmp(text, expected) == 0;
+    curl_free(text);
     return has;
 }
 
 bool request_set_url(struct request *r, const char *url)
 {
     r->is_loopback = false;
-    if (libcurl.url_set(r->url, CURLUPART_URL, url, 0) != CURLUE_OK) {
+    if (curl_url_set(r->url, CURLUPART_URL, url, 0) != CURLUE_OK) {
         /* If it is sent anyway, libcurl guesses its scheme or says what is wrong with it. */
-        libcurl.easy_setopt(r->easy, CURLOPT_CURLU, NULL);
-        libcurl.easy_setopt(r->easy, CURLOPT_URL, url);
+        curl_easy_setopt(r->easy, CURLOPT_CURLU, NULL);
+        curl_easy_setopt(r->easy, CURLOPT_URL, url);
         return false;
     }
-    libcurl.easy_setopt(r->easy, CURLOPT_CURLU, r->url);
+    curl_easy_setopt(r->easy, CURLOPT_CURLU, r->url);
     if (has_part(r, CURLUPART_SCHEME, "http"))
         r->is_loopback = has_part(r, CURLUPART_HOST, "127.0.0.1") ||
                          has_part(r, CURLUPART_HOST, "[::1]") ||
@@ -96,31 +65,31 @@ bool request_set_url(struct request *r, const char *url)
 
 void request_set_path(struct request *r, const char *path)
 {
-    libcurl.url_set(r->url, CURLUPART_PATH, path, 0);
+    curl_url_set(r->url, CURLUPART_PATH, path, 0);
 }
 
 void request_clear_query(struct request *r)
 {
-    libcurl.url_set(r->url, CURLUPART_QUERY, NULL, 0);
+    curl_url_set(r->url, CURLUPART_QUERY, NULL, 0);
 }
 
 void request_add_query(struct request *r, const char *parameter)
 {
-    libcurl.url_set(r->url, CURLUPART_QUERY, parameter, CURLU_APPENDQUERY | CURLU_URLENCODE);
+    curl_url_set(r->url, CURLUPART_QUERY, parameter, CURLU_APPENDQUERY | CURLU_URLENCODE);
 }
 
 bool request_show_url(const struct request *r, char *out, size_t cap)
 {
-    CURLU *url = libcurl.url_dup(r->url); /* The calls below refuse NULL. */
+    CURLU *url = curl_url_dup(r->url); /* The calls below refuse NULL. */
     char *text = NULL;
-    libcurl.url_set(url, CURLUPART_USER, NULL, 0);
-    libcurl.url_set(url, CURLUPART_PASSWORD, NULL, 0);
-    libcurl.url_set(url, CURLUPART_QUERY, NULL, 0);
-    const bool ok = libcurl.url_get(url, CURLUPART_URL, &text, CURLU_URLENCODE) == CURLUE_OK;
+    curl_url_set(url, CURLUPART_USER, NULL, 0);
+    curl_url_set(url, CURLUPART_PASSWORD, NULL, 0);
+    curl_url_set(url, CURLUPART_QUERY, NULL, 0);
+    const bool ok = curl_url_get(url, CURLUPART_URL, &text, CURLU_URLENCODE) == CURLUE_OK;
     if (ok)
         (void)snprintf(out, cap, "%s", text);
-    libcurl.free(text);
-    libcurl.url_cleanup(url);
+    curl_free(text);
+    curl_url_cleanup(url);
     return ok;
 }
 
@@ -129,14 +98,14 @@ bool request_show_url(const struct request *r, char *out, size_t cap)
 void request_set_token(struct request *r, const char *token)
 {
     r->has_secret = true;
-    libcurl.easy_setopt(r->easy, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
-    libcurl.easy_setopt(r->easy, CURLOPT_XOAUTH2_BEARER, token);
+    curl_easy_setopt(r->easy, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+    curl_easy_setopt(r->easy, CURLOPT_XOAUTH2_BEARER, token);
 }
 
 void request_set_cookie(struct request *r, const char *cookie)
 {
     r->has_secret = true;
-    libcurl.easy_setopt(r->easy, CURLOPT_COOKIE, cookie);
+    curl_easy_setopt(r->easy, CURLOPT_COOKIE, cookie);
 }
 
 /* libcurl reads the file itself if it takes no text, as with GnuTLS, and says if it cannot. */
@@ -147,10 +116,10 @@ void request_trust(struct request *r, const char *file, enum request_cas how)
     if (how != REQUEST_CAS_VERBATIM)
         pem = pem_text_read(file, PEM_BUNDLE_BYTES_MAX, why);
     struct curl_blob blob = {pem, pem ? strlen(pem) : 0, CURL_BLOB_COPY};
-    if (!pem || libcurl.easy_setopt(r->easy, CURLOPT_CAINFO_BLOB, &blob) != CURLE_OK)
-        libcurl.easy_setopt(r->easy, CURLOPT_CAINFO, file);
+    if (!pem || curl_easy_setopt(r->easy, CURLOPT_CAINFO_BLOB, &blob) != CURLE_OK)
+        curl_easy_setopt(r->easy, CURLOPT_CAINFO, file);
     if (how == REQUEST_CAS_ONLY)
-        libcurl.easy_setopt(r->easy, CURLOPT_CAPATH, NULL);
+        curl_easy_setopt(r->easy, CURLOPT_CAPATH, NULL);
     base_typed_free(pem);
 }
 
@@ -159,7 +128,7 @@ const char *request_system_cas(void)
     struct request r = {0};
     const char *path = NULL; /* It is compiled into libcurl, so it outlives the handle. */
     if (request_open(&r) == NULL)
-        libcurl.easy_getinfo(r.easy, CURLINFO_CAINFO, &path);
+        curl_easy_getinfo(r.easy, CURLINFO_CAINFO, &path);
     request_close(&r);
     return path;
 }
@@ -194,11 +163,11 @@ static void add_cas(struct request *r)
     if (adds) {
         (void)append_cas(&all, usual);
         struct curl_blob blob = {all.base, all.end, CURL_BLOB_COPY};
-        libcurl.easy_setopt(r->easy, CURLOPT_CAINFO_BLOB, &blob);
+        curl_easy_setopt(r->easy, CURLOPT_CAINFO_BLOB, &blob);
         if (!r->outbound->proxy.ca_file[0])
-            libcurl.easy_setopt(r->easy, CURLOPT_PROXY_CAINFO_BLOB, &blob);
+            curl_easy_setopt(r->easy, CURLOPT_PROXY_CAINFO_BLOB, &blob);
     } else if (usual && r->outbound->proxy.url[0]) {
-        libcurl.easy_setopt(r->easy, CURLOPT_PROXY_CAINFO, usual);
+        curl_easy_setopt(r->easy, CURLOPT_PROXY_CAINFO, usual);
     }
     base_buf_close(&all);
 }
@@ -213,17 +182,17 @@ bool request_set_outbound(struct request *r, const struct base_outbound *outboun
     add_cas(r);
     if (!proxy->url[0])
         return true;
-    libcurl.easy_setopt(r->easy, CURLOPT_NOPROXY, ""); /* $no_proxy does not count. */
-    libcurl.easy_setopt(r->easy, CURLOPT_HTTPPROXYTUNNEL, 1L);
+    curl_easy_setopt(r->easy, CURLOPT_NOPROXY, ""); /* $no_proxy does not count. */
+    curl_easy_setopt(r->easy, CURLOPT_HTTPPROXYTUNNEL, 1L);
     if (proxy->user[0] || proxy->password[0]) {
         char login[BASE_PROXY_LOGIN_BYTES];
         base_proxy_encode_login(login, proxy->user, proxy->password);
-        libcurl.easy_setopt(r->easy, CURLOPT_PROXYUSERPWD, login);
+        curl_easy_setopt(r->easy, CURLOPT_PROXYUSERPWD, login);
         explicit_bzero(login, sizeof login);
     }
     if (proxy->ca_file[0]) {
-        libcurl.easy_setopt(r->easy, CURLOPT_PROXY_CAINFO, proxy->ca_file);
-        libcurl.easy_setopt(r->easy, CURLOPT_PROXY_CAPATH, NULL);
+        curl_easy_setopt(r->easy, CURLOPT_PROXY_CAINFO, proxy->ca_file);
+        curl_easy_setopt(r->easy, CURLOPT_PROXY_CAPATH, NULL);
     }
     return true;
 }
@@ -236,9 +205,11 @@ static const char *proxy_of(const struct request *r)
         return "";
     if (!r->outbound || !r->outbound->proxy.url[0])
         return r->is_direct ? "" : NULL;
-    libcurl.url_get(r->url, CURLUPART_URL, &url, 0);
-    const bool is_proxied = !url || base_outbound_is_proxied(r->outbound, url);
-    libcurl.free(url);
+    curl_url_get(r->url, CURLUPART_URL, &url, 0);
+    struct base_url parsed;
+    const bool is_proxied =
+        !url || !base_url_parse(&parsed, url) || base_outbound_is_proxied(r->outbound, &parsed);
+    curl_free(url);
     return is_proxied ? r->outbound->proxy.url : "";
 }
 
@@ -247,7 +218,7 @@ static const char *proxy_of(const struct request *r)
 static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
 {
     struct request *r = arg;
-    libcurl.easy_getinfo(r->easy, CURLINFO_RESPONSE_CODE, &r->status);
+    curl_easy_getinfo(r->easy, CURLINFO_RESPONSE_CODE, &r->status);
     if (r->output && r->status == 200)
         return fwrite(p, one, n, r->output);
     const int rv = base_buf_add(&r->response, p, one * n);
@@ -257,27 +228,27 @@ static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
 
 static void set_options(struct request *r, const struct request_message *m)
 {
-    libcurl.easy_setopt(r->easy, CURLOPT_WRITEFUNCTION, on_bytes);
-    libcurl.easy_setopt(r->easy, CURLOPT_WRITEDATA, r);
-    libcurl.easy_setopt(r->easy, CURLOPT_ERRORBUFFER, r->why);
-    libcurl.easy_setopt(r->easy, CURLOPT_CONNECTTIMEOUT_MS, r->connect_ms);
-    libcurl.easy_setopt(r->easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
-    libcurl.easy_setopt(r->easy, CURLOPT_LOW_SPEED_TIME, r->idle_s);
-    libcurl.easy_setopt(r->easy, CURLOPT_PROXY, proxy_of(r));
-    libcurl.easy_setopt(r->easy, CURLOPT_SSL_VERIFYPEER, r->is_unverified ? 0L : 1L);
-    libcurl.easy_setopt(r->easy, CURLOPT_SSL_VERIFYHOST, r->is_unverified ? 0L : 2L);
+    curl_easy_setopt(r->easy, CURLOPT_WRITEFUNCTION, on_bytes);
+    curl_easy_setopt(r->easy, CURLOPT_WRITEDATA, r);
+    curl_easy_setopt(r->easy, CURLOPT_ERRORBUFFER, r->why);
+    curl_easy_setopt(r->easy, CURLOPT_CONNECTTIMEOUT_MS, r->connect_ms);
+    curl_easy_setopt(r->easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    curl_easy_setopt(r->easy, CURLOPT_LOW_SPEED_TIME, r->idle_s);
+    curl_easy_setopt(r->easy, CURLOPT_PROXY, proxy_of(r));
+    curl_easy_setopt(r->easy, CURLOPT_SSL_VERIFYPEER, r->is_unverified ? 0L : 1L);
+    curl_easy_setopt(r->easy, CURLOPT_SSL_VERIFYHOST, r->is_unverified ? 0L : 2L);
     if (r->on_header) {
-        libcurl.easy_setopt(r->easy, CURLOPT_HEADERFUNCTION, r->on_header);
-        libcurl.easy_setopt(r->easy, CURLOPT_HEADERDATA, r->arg);
+        curl_easy_setopt(r->easy, CURLOPT_HEADERFUNCTION, r->on_header);
+        curl_easy_setopt(r->easy, CURLOPT_HEADERDATA, r->arg);
     }
     if (r->is_download) {
-        libcurl.easy_setopt(r->easy, CURLOPT_USERAGENT, "holdfastctl");
-        libcurl.easy_setopt(r->easy, CURLOPT_ACCEPT_ENCODING, "gzip");
+        curl_easy_setopt(r->easy, CURLOPT_USERAGENT, "holdfastctl");
+        curl_easy_setopt(r->easy, CURLOPT_ACCEPT_ENCODING, "gzip");
     }
-    libcurl.easy_setopt(r->easy, CURLOPT_CUSTOMREQUEST, m->method);
-    libcurl.easy_setopt(r->easy, CURLOPT_POSTFIELDS, m->body);
+    curl_easy_setopt(r->easy, CURLOPT_CUSTOMREQUEST, m->method);
+    curl_easy_setopt(r->easy, CURLOPT_POSTFIELDS, m->body);
     if (!m->body)
-        libcurl.easy_setopt(r->easy, CURLOPT_HTTPGET, 1L);
+        curl_easy_setopt(r->easy, CURLOPT_HTTPGET, 1L);
 }
 
 static enum request_outcome outcome_of(CURLcode code)
@@ -313,14 +284,14 @@ static enum request_outcome transfer(struct request *r, const struct request_mes
     base_buf_clear(&r->response);
     r->is_too_large = false;
     set_options(r, m);
-    libcurl.easy_setopt(r->easy, CURLOPT_TIMEOUT_MS, timeout_ms);
-    libcurl.easy_setopt(r->easy, CURLOPT_HTTPHEADER, first);
-    libcurl.easy_setopt(r->easy, CURLOPT_CONNECT_TO, r->connect_to ? &connect_to : NULL);
-    const CURLcode code = libcurl.easy_perform(r->easy);
-    libcurl.easy_setopt(r->easy, CURLOPT_HTTPHEADER, NULL);
-    libcurl.easy_setopt(r->easy, CURLOPT_CONNECT_TO, NULL);
-    libcurl.easy_getinfo(r->easy, CURLINFO_RESPONSE_CODE, &r->status);
-    r->cause = libcurl.easy_strerror(code);
+    curl_easy_setopt(r->easy, CURLOPT_TIMEOUT_MS, timeout_ms);
+    curl_easy_setopt(r->easy, CURLOPT_HTTPHEADER, first);
+    curl_easy_setopt(r->easy, CURLOPT_CONNECT_TO, r->connect_to ? &connect_to : NULL);
+    const CURLcode code = curl_easy_perform(r->easy);
+    curl_easy_setopt(r->easy, CURLOPT_HTTPHEADER, NULL);
+    curl_easy_setopt(r->easy, CURLOPT_CONNECT_TO, NULL);
+    curl_easy_getinfo(r->easy, CURLINFO_RESPONSE_CODE, &r->status);
+    r->cause = curl_easy_strerror(code);
     if (r->why[0] == '\0')
         (void)snprintf(r->why, sizeof r->why, "%s", r->cause);
     return r->is_too_large ? REQUEST_TOO_LARGE : outcome_of(code);
@@ -335,7 +306,7 @@ enum request_outcome request_send(struct request *r, const struct request_messag
         char *next = NULL;
         const enum request_outcome outcome = transfer(r, m, left_ms);
         if (outcome == REQUEST_ANSWERED && follows)
-            libcurl.easy_getinfo(r->easy, CURLINFO_REDIRECT_URL, &next);
+            curl_easy_getinfo(r->easy, CURLINFO_REDIRECT_URL, &next);
         if (!next)
             return outcome;
         const bool was_loopback = r->is_loopback;

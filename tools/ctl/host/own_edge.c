@@ -29,11 +29,11 @@ static const char *scheme_of(const struct own_port *p)
 
 static void find_local_url(struct own_port *p)
 {
-    char named[OWN_HOST_MAX];
+    struct base_url named;
     const char *host = reach_local(p->listen);
     print_address(p->connect_to, "::", host, p->port);
-    if (p->cert[0] && !certs_has_name(p->cert, host) && base_url_host(p->url, named, sizeof named))
-        host = named;
+    if (p->cert[0] && !certs_has_name(p->cert, host) && base_url_parse(&named, p->url))
+        host = named.host;
     print_address(p->local_url, scheme_of(p), host, p->port);
 }
 
@@ -58,7 +58,6 @@ static int read_port(struct own_port *p, struct base_conf *conf, const char *sec
 
 static int read_edge(struct own_edge *e, struct base_conf *conf, char *error)
 {
-    char host[OWN_HOST_MAX];
     int rc = read_port(&e->api, conf, "edge", "tls", error);
     if (rc == 0)
         rc = read_port(&e->web, conf, "web", "web", error);
@@ -70,8 +69,8 @@ static int read_edge(struct own_edge *e, struct base_conf *conf, char *error)
         return rc;
     e->proxied = base_starts_with(e->web.url, "https://") && !e->web.cert[0];
     e->exposed = e->proxied || (e->api.url[0] && e->web.cert[0]);
-    if (!base_url_host(e->web.url, host, sizeof host))
-        (void)snprintf(host, sizeof host, "%s", reach_local(e->api.listen));
+    struct base_url web;
+    const char *host = base_url_parse(&web, e->web.url) ? web.host : reach_local(e->api.listen);
     if (!e->api.url[0])
         print_address(e->api.url, scheme_of(&e->api), host, e->api.port);
     find_local_url(&e->api);

@@ -125,7 +125,9 @@ struct disk_path reach_address(const char *prefix, const char *host, uint16_t po
 
 bool reach_host_of(const char *url, char host[REACH_HOST_MAX])
 {
-    return base_url_host(url, host, REACH_HOST_MAX);
+    struct base_url parsed;
+    return base_url_parse(&parsed, url) &&
+           snprintf(host, REACH_HOST_MAX, "%s", parsed.host) < REACH_HOST_MAX;
 }
 
 static bool send_get(struct request *r, const struct reach_get *get, char why[REACH_WHY_MAX])

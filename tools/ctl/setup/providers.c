@@ -263,7 +263,9 @@ static char *get_by_any_way(struct providers *p, struct reach_get get, char why[
         get.outbound = &direct;
     p->direct_url = local_server(p)->url;
     char *text = reach_get(get, why);
-    if (text || *get.untrusted || !base_outbound_is_proxied(p->outbound, get.url))
+    struct base_url url;
+    if (text || *get.untrusted || !base_url_parse(&url, get.url) ||
+        !base_outbound_is_proxied(p->outbound, &url))
         return text;
     get.outbound = p->outbound;
     text = reach_get(get, proxy_why);
