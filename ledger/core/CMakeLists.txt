@@ -10,7 +10,7 @@ add_library(holdfast_core STATIC
     outbox_lease.c overrun.c page.c page_alerts.c page_rules.c prefetch.c providers.c query.c rate.c rebate.c
     record.c record_print.c refusal_mail.c refusals.c refusing.c release.c reserve.c retention.c rules.c run_budget.c run_keys.c service.c
     session.c settle.c slab.c state.c steps.c team.c threshold.c token.c upgrade.c write_off.c
-    key_block.c larger_hold.c budget_binding.c catalogue_rows.c operator_reset.c restores.c setting.c sight.c sight_refusal.c sight_rows.c target_limit.c
+    key_block.c larger_hold.c optional.c budget_binding.c catalogue_rows.c operator_reset.c restores.c setting.c sight.c sight_refusal.c sight_rows.c target_limit.c
     batch/batch.c batch/batch_keep.c batch/batch_life.c batch/batch_quota.c batch/batch_rows.c batch/batch_settle.c
     billing/billing.c billing/billing_rows.c billing/by_hand.c billing/debt.c billing/fee.c billing/payment.c
     billing/payment_report.c billing/plan.c billing/topup.c

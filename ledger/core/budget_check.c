@@ -467,6 +467,11 @@ bool core_budget_refuses(const struct core_budget_match *match, int64_t needed)
     return refuses(match, false, needed);
 }
 
+int64_t core_budget_free(const struct core_budget_match *match)
+{
+    return blocks(match) ? headroom(match) - spared(false, match) : INT64_MAX;
+}
+
 /* Returns proto_refused.reset_room. A raise ends with its window, but child keys may outlast it. */
 static int64_t room_at(const struct core_budget_matches *matches, int64_t reset_us)
 {
@@ -533,8 +538,10 @@ bool core_budget_above_soft(const struct core_budget_match *match, int64_t amoun
 {
     const int64_t soft = core_add_capped(match->budget->soft_limit, raised(match));
     const int64_t needed = needed_of(match, amount);
-    return match->budget->soft_limit > 0 && needed > 0 && !match->replaced &&
-           needed > soft - core_add_capped(core_budget_spent(match), core_budget_held(match));
+    if (match->budget->soft_limit <= 0 || needed <= 0 || match->replaced)
+        return false;
+    const int64_t held = core_budget_held(match) - WITH_POOL(match, optional);
+    return needed > soft - core_add_capped(core_budget_spent(match), held);
 }
 
 int64_t core_budget_room(const struct core_budget_matches *matches)
@@ -595,13 +602,16 @@ static void move_to_pool(struct core_machine *m, const struct core_subject *s,
 }
 
 void core_budget_hold(struct core_machine *m, const struct core_subject *s,
-                      struct core_budget_matches *matches, int64_t amount, struct core_hold *h)
+                      struct core_budget_matches *matches, int64_t amount, int64_t optional,
+                      struct core_hold *h)
 {
     uint8_t bits = 0;
-    if (amount > 0 && m->group.level >= PROTO_LEVEL_REFUSING)
-        bits = core_amount_bits(amount);
+    if (amount > optional && m->group.level >= PROTO_LEVEL_REFUSING)
+        bits = core_amount_bits(amount - optional);
     for (uint32_t i = 0; i < matches->n; i++) {
         struct core_budget_match *match = &matches->e[i];
+        if (match->of_others)
+            match->part += optional;
         if (match->pooled)
             move_to_pool(m, s, match);
         struct core_counter *c = core_budget_use(m, &s->org_id, match);
@@ -659,6 +669,14 @@ static inline int64_t held_in(const struct core_hold *h, unsigned i)
     return core_hold_is_part(h, i) ? core_hold_parts(h)[i] : core_hold_amount(h);
 }
 
+void core_budget_add_optional(struct core_machine *m, const struct proto_uuid *org_id,
+                              const struct core_hold *h, int64_t more)
+{
+    struct core_counter *c;
+    for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++)
+        c->optional += more;
+}
+
 void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
                            const struct core_hold *h)
 {
@@ -670,12 +688,27 @@ void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_
     }
 }
 
+void core_budget_add_unconfirmed(struct core_machine *m, const struct proto_uuid *org_id,
+                                 struct core_hold *h, int64_t more)
+{
+    struct core_counter *c;
+    for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
+        c->held += more;
+        c->unconfirmed += more;
+    }
+    core_hold_add_to_parts(h, more);
+}
+
+/* What a hold has spent may stand in another counter since a cluster_set_time (counter.h). */
+static bool may_have_moved(const struct core_machine *m, const struct core_hold *h)
+{
+    return m->group.times_set != 0 && h->created_us <= m->group.set_clock_us;
+}
+
 void core_budget_correct(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h, int64_t given_back, const int64_t *others)
 {
-    /* What it spent may stand in another counter since a cluster_set_time (counter.h). Then it stays
-     * counted, so that no budget allows more than its limit. */
-    if (m->group.times_set != 0 && h->created_us <= m->group.set_clock_us)
+    if (may_have_moved(m, h)) /* It stays counted, so that no budget allows more than its limit. */
         return;
     for (unsigned i = 0; i < h->counters; i++) {
         const int64_t less = core_hold_is_part(h, i) ? held_in(h, i) - others[i] : given_back;
@@ -686,6 +719,30 @@ void core_budget_correct(struct core_machine *m, const struct proto_uuid *org_id
             return;
         c->spent -= less;
         core_threshold_look(m, org_id, &h->counter[i], c);
+    }
+}
+
+void core_budget_charge_more(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_hold *h, int64_t more, const int64_t *others)
+{
+    if (may_have_moved(m, h))
+        return;
+    for (unsigned i = 0; i < h->counters; i++) {
+        int64_t assumed = core_hold_amount(h);
+        int64_t added = more;
+        if (core_hold_is_part(h, i)) {
+            assumed = held_in(h, i) - more;
+            added = MIN(others[i] - assumed, more);
+        }
+        if (assumed == 0 || added <= 0) /* a hold of $0 may have no counter any more */
+            continue;
+        struct core_counter *c = counter_of(m, org_id, h, i);
+        if (!c)
+            return;
+        c->spent = core_add_capped(c->spent, added);
+        if (!core_hold_is_part(h, i))
+            c->overrun = core_add_capped(c->overrun, added);
+        core_threshold_spent(m, org_id, &h->counter[i], c);
     }
 }
 

@@ -102,6 +102,8 @@ enum proto_code core_budget_check(struct core_machine *m, const struct core_budg
                                   struct proto_result *r);
 /* Whether this budget refuses a new hold that needs so much of it. */
 bool core_budget_refuses(const struct core_budget_match *match, int64_t needed);
+/* The most that a new hold can have of this budget. It may be negative. INT64_MAX: it refuses none. */
+int64_t core_budget_free(const struct core_budget_match *match);
 /* The code for an amount that does not fit a budget with these figures. */
 static inline enum proto_code core_budget_code(int64_t amount, int64_t limit, int64_t spent,
                                                int64_t unconfirmed)
@@ -121,26 +123,38 @@ struct core_budget_left {
 struct core_budget_left core_budget_left_of(const struct core_budget_match *match);
 /* Of the tightest budget of the key and its member. */
 struct core_budget_left core_budget_left(const struct core_budget_matches *matches);
-/* Whether the budget has a soft limit, and a hold of this amount goes above it. */
+/* Whether the budget has a soft limit, and a hold of this amount goes above it. The optional parts of
+ * other holds do not count. */
 bool core_budget_above_soft(const struct core_budget_match *match, int64_t amount);
 /* The most that core_budget_check allows; not negative. */
 int64_t core_budget_room(const struct core_budget_matches *matches);
 /* What the tightest budget would have left if the running calls cost nothing. INT64_MAX: none limits. */
 int64_t core_budget_unspent(const struct core_budget_matches *matches);
 
-/* Adds a new hold's amount to its counters, and lists them in the hold. */
+/* Adds a new hold's amount to its counters, and lists them in the hold. The amount includes
+ * `optional`, which each part for other models gets, too. */
 void core_budget_hold(struct core_machine *m, const struct core_subject *s,
-                      struct core_budget_matches *matches, int64_t amount, struct core_hold *h);
+                      struct core_budget_matches *matches, int64_t amount, int64_t optional,
+                      struct core_hold *h);
+/* So much more of what the hold has in its counters is optional. It may be negative. */
+void core_budget_add_optional(struct core_machine *m, const struct proto_uuid *org_id,
+                              const struct core_hold *h, int64_t more);
 /* An open hold changes by `amount`, and the part of it that will still grow by `growing`. */
 void core_budget_add(struct core_machine *m, const struct core_budget_matches *matches,
                      int64_t amount, int64_t growing);
 /* The hold's deadline has passed: its amount stays in the counters, as unconfirmed. */
 void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
                            const struct core_hold *h);
+/* An unconfirmed hold and each of its parts change by `more`, which may be negative. */
+void core_budget_add_unconfirmed(struct core_machine *m, const struct proto_uuid *org_id,
+                                 struct core_hold *h, int64_t more);
 /* Less was spent than an ended hold was charged. `others`, here and below: if the hold has parts, what
  * each counter with a part counts (core_others_spent). */
 void core_budget_correct(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h, int64_t given_back, const int64_t *others);
+/* An assumed hold has been charged `more` beyond its amount. Its parts have grown by so much. */
+void core_budget_charge_more(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_hold *h, int64_t more, const int64_t *others);
 /* The hold ends: takes its amount out of its counters, and adds what the org was charged, with
  * the write-off that counts. overrun: the part of it that the hold did not cover. */
 void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,

@@ -4,7 +4,8 @@
  *
  * A budget that applies to the requested model counts the whole call. A budget that applies only to
  * other models holds a *part* of the call's amount: the most that those models can cost. When the
- * call ends, that budget counts what they did cost. A part does not grow with its hold.
+ * call ends, that budget counts what they did cost. A part includes the hold's optional part
+ * (optional.h), but does not grow with an extend.
  *
  * A budget for each model needs a counter for each other model, and a default fallback can be any of
  * dozens. From PROTO_LEVEL_ANY_MODEL on, a hold that cannot have so many counters has one part in the

@@ -3,17 +3,20 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/batch/batch.h"
+#include "ledger/core/billing/debt.h"
 #include "ledger/core/budget_others.h"
 #include "ledger/core/call.h"
 #include "ledger/core/child/child_hold.h"
-#include "ledger/core/billing/debt.h"
 #include "ledger/core/counted.h"
 #include "ledger/core/lease.h"
+#include "ledger/core/optional.h"
 #include "ledger/core/overrun.h"
-#include "ledger/core/rate.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/rate.h"
 #include "ledger/core/write_off.h"
 #include "proto/money.h"
+
+#include <sys/param.h>
 
 static int64_t least(int64_t a, int64_t b)
 {
@@ -95,7 +98,8 @@ static const int64_t *spent_by_others(const struct payment *p,
 static void count(const struct payment *p)
 {
     struct core_charge *ch = p->ch;
-    const int64_t amount = core_hold_amount(p->h), spent = ch->paid_cost + ch->paid_fee;
+    const int64_t amount = core_hold_amount(p->h) - ch->retaken;
+    const int64_t spent = ch->paid_cost + ch->paid_fee;
     const int64_t written_off = ch->cost - ch->paid_cost;
     if (written_off > 0 && p->m->group.level >= PROTO_LEVEL_WRITE_OFFS) {
         ch->counted_off = core_write_off_counted(p->m, p->org_id, p->org, p->h, spent, written_off);
@@ -119,6 +123,11 @@ static void count(const struct payment *p)
 static void pay_from_hold(const struct payment *p)
 {
     struct core_charge *ch = p->ch;
+    if (core_hold_has_optional(p->h)) {
+        core_optional_lower(p->m, p->org_id, p->org, p->h, INT64_MAX);
+        ch->retaken =
+            core_optional_retake(p->m, p->org_id, p->org, p->h, p->id, ch->cost + ch->fee);
+    }
     int64_t amount = core_hold_amount(p->h);
     if (core_hold_parts_n(p->h) > 0)
         core_others_leave_pools(p->m, p->org_id, p->org, p->h, ch->command);
@@ -156,7 +165,7 @@ static int64_t corrected(const struct payment *p, enum core_account in, int64_t 
     return assumed - back;
 }
 
-/* The whole hold was charged on the assumption that the call was made. It never becomes more. */
+/* The whole hold was charged on the assumption that the call was made. A lower cost corrects that. */
 static void correct_assumed(const struct payment *p)
 {
     struct core_charge *ch = p->ch;
@@ -177,6 +186,51 @@ static void correct_assumed(const struct payment *p)
     give_back(p, CORE_FEES, assumed_fee - ch->paid_fee, &promo);
     int64_t others[CORE_HOLD_COUNTERS_ALL];
     core_budget_correct(p->m, p->org_id, p->h, ch->released, spent_by_others(p, others));
+}
+
+/* Takes a cost and a fee from the balance, which covers them. They pass through `held`, like those
+ * of any hold. */
+static void pay_from_balance(const struct payment *p, int64_t cost, int64_t fee)
+{
+    struct core_hold drawn = {0};
+    core_hold_draw(p->m, p->org_id, p->org, &drawn, p->id, cost + fee);
+    move(p, CORE_HELD, CORE_USAGE, cost, CORE_TRANSFER_COST);
+    move(p, CORE_HELD, CORE_FEES, fee, CORE_TRANSFER_FEE);
+    (void)core_hold_return(p->m, p->org_id, p->org, &drawn, p->id, cost + fee);
+    p->ch->paid_cost += cost;
+    p->ch->paid_fee += fee;
+    p->ch->paid_promo += drawn.from_promo;
+}
+
+/* The call owes this cost and fee, of which the assumed charge has paid a part. The charge rises by
+ * at most the hold's freed part. */
+static void raise_assumed(const struct payment *p, int64_t cost, int64_t fee)
+{
+    struct core_charge *ch = p->ch;
+    const int64_t freed = core_hold_freed(p->h);
+    const int64_t due_cost = least(MAX(cost - ch->paid_cost, 0), freed);
+    const int64_t due_fee = least(MAX(fee - ch->paid_fee, 0), freed - due_cost);
+    ch->retaken = least(due_cost + due_fee, core_spendable(p->org));
+    const int64_t more_cost = least(due_cost, ch->retaken);
+    ch->cost += due_cost;
+    pay_from_balance(p, more_cost, ch->retaken - more_cost);
+    write_off(p);
+    if (ch->retaken == 0)
+        return;
+    core_hold_add_to_parts(p->h, ch->retaken);
+    int64_t others[CORE_HOLD_COUNTERS_ALL];
+    core_budget_charge_more(p->m, p->org_id, p->h, ch->retaken, spent_by_others(p, others));
+    if (core_hold_has_child(p->h))
+        core_path_free(p->m, p->org_id, *core_hold_child(p->h), -ch->retaken, 0);
+}
+
+static void pay_assumed(const struct payment *p)
+{
+    const int64_t cost = p->ch->cost;
+    const int64_t fee = p->ch->fee;
+    correct_assumed(p);
+    if (core_hold_freed(p->h) > 0)
+        raise_assumed(p, cost, fee);
 }
 
 static void count_for_key(const struct payment *p, int64_t spent)
@@ -229,12 +283,12 @@ void core_charge_pay(struct core_machine *m, const struct proto_uuid *org_id, st
                      struct core_hold *h, const struct proto_uuid *id, struct core_charge *ch)
 {
     const struct payment p = {.m = m, .org_id = org_id, .id = id, .org = org, .h = h, .ch = ch};
-    if (ch->cost + ch->fee > core_hold_amount(h))
+    if (ch->cost + ch->fee > core_hold_granted(h))
         ch->flags |= PROTO_FLAG_OVERRUN;
     switch (h->state) {
     case CORE_HOLD_ASSUMED:
-        correct_assumed(&p);
-        count_for_key(&p, -ch->released);
+        pay_assumed(&p);
+        count_for_key(&p, ch->retaken - ch->released);
         break;
     case CORE_HOLD_WAIVED:
         write_off(&p);

@@ -5,6 +5,8 @@
  *                       and the rest written off
  *   ASSUMED             the whole hold was charged already; a lower cost gives money back
  *   WAIVED              nobody: the hold was given back, so the cost is written off
+ *
+ * An UNCONFIRMED or ASSUMED hold that is too small first retakes its freed part (optional.h).
  */
 #ifndef HOLDFAST_LEDGER_CORE_CHARGE_H
 #define HOLDFAST_LEDGER_CORE_CHARGE_H
@@ -17,6 +19,7 @@ struct core_charge {
     int64_t paid_cost, paid_fee;
     int64_t paid_promo; /* the part of these two that came from promo */
     int64_t released;
+    int64_t retaken;     /* of the hold's freed part */
     int64_t counted_off; /* the part of the write-off that uses up room (write_off.h) */
     int64_t tokens; /* that the call used, or CORE_TOKENS_AS_RESERVED */
     int64_t cached; /* the part of them that the provider read from its cache */

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/expire.h"
 
+#include "ledger/core/billing/fee.h"
+#include "ledger/core/billing/topup.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/charge.h"
 #include "ledger/core/child/child_hold.h"
-#include "ledger/core/billing/fee.h"
 #include "ledger/core/head.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/low_balance.h"
+#include "ledger/core/optional.h"
 #include "ledger/core/rate.h"
-#include "ledger/core/billing/topup.h"
 #include "proto/base/bytes.h"
 
 #include <errno.h>
@@ -37,6 +38,7 @@ static void suspend(struct core_machine *m, const struct core_open_hold *o, stru
     h->end_us = m->at.clock_us + seconds * 1000000;
     org->unconfirmed += amount;
     core_topup_unconfirmed(m, &o->org, h);
+    core_optional_free(m, &o->org, org, h, &o->id);
     struct core_open_hold again = *o;
     again.deadline_us = h->end_us;
     core_expiry_queue_add(&m->expiry, &again); /* there is room: it was just taken out */

@@ -9,15 +9,16 @@
  * is a command that *shrinks* the hold, which proto/command.h describes.
  */
 #include "ledger/core/account.h"
+#include "ledger/core/billing/debt.h"
+#include "ledger/core/billing/fee.h"
+#include "ledger/core/billing/topup.h"
 #include "ledger/core/budget_binding.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/child/child_hold.h"
-#include "ledger/core/billing/debt.h"
-#include "ledger/core/billing/fee.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/lease.h"
+#include "ledger/core/optional.h"
 #include "ledger/core/rate.h"
-#include "ledger/core/billing/topup.h"
 #include "ledger/core/refusal_mail.h"
 
 #include <sys/param.h>
@@ -151,6 +152,7 @@ static void shrink(struct core_machine *m, struct core_command *x, struct core_h
     struct core_budget_matches budgets;
     core_budget_match_hold(m, &x->org_id, x->org, h, &budgets);
     count_change(m, x, h, &budgets, -less, !c->whole);
+    core_optional_lower(m, &x->org_id, x->org, h, less);
     core_hold_lower(m, &x->org_id, x->org, h, &c->hold, less);
     if (x->org->debt != 0)
         core_debt_write_off(m, &x->org_id, x->org, &c->hold);

@@ -12,6 +12,7 @@
  * A hold whose deadline has passed may have paid for a call that the provider bills. So its money
  * stays held, and in its budgets, until somebody knows (F62). If nobody ever does, the machine
  * charges all of it (ASSUMED), or gives it back where the operator bears such calls (WAIVED).
+ * Only an optional part goes back at the deadline (optional.h).
  * Exactly the OPEN holds are counted in org.open_holds. They and the UNCONFIRMED ones stand in the
  * expiry queue.
  */
@@ -23,6 +24,32 @@
 static inline int64_t core_hold_amount(const struct core_hold *h)
 {
     return h->from_promo + h->from_available;
+}
+
+/* The part of the amount that is optional. Only an open hold has one. */
+static inline int64_t core_hold_optional(const struct core_hold *h)
+{
+    return core_hold_has_optional(h) ? core_hold_optional_of(h)->held : 0;
+}
+
+/* The optional part that went back when the hold became unconfirmed. */
+static inline int64_t core_hold_freed(const struct core_hold *h)
+{
+    return core_hold_has_optional(h) ? core_hold_optional_of(h)->freed : 0;
+}
+
+/* What the call may cost without an overrun. */
+static inline int64_t core_hold_granted(const struct core_hold *h)
+{
+    return core_hold_amount(h) + core_hold_freed(h);
+}
+
+/* Changes each of the hold's parts for other models, but not their counters. */
+static inline void core_hold_add_to_parts(struct core_hold *h, int64_t more)
+{
+    for (unsigned i = 0; i < core_hold_parts_n(h); i++)
+        if (core_hold_is_part(h, i))
+            core_hold_parts(h)[i] += more;
 }
 
 /* A hold that can still change; NULL: there is none. */

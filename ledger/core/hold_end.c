@@ -29,7 +29,7 @@ static void hold_end_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_HOLD_OPEN);
         return;
     }
-    if (v->amount > core_hold_amount(h)) {
+    if (v->amount > core_hold_granted(h)) {
         core_answer(x, PROTO_ADJUST_EXCEEDS_CHARGE);
         return;
     }

@@ -6,6 +6,18 @@
 
 #include <sys/param.h>
 
+static int64_t free_in_balance(const struct core_admitted *call)
+{
+    const int64_t spendable = core_spendable(call->org);
+    return core_path_inside(call->path) ? spendable : spendable - call->org->aside.free;
+}
+
+static int64_t open_in_balance(const struct core_org *org)
+{
+    return org->account[CORE_HELD] - org->unconfirmed;
+}
+
+/* ---- a twentieth ---- */
 /* These are rules of PROTO_LEVEL_WANTED, so they must never change. */
 enum {
     WANTED_PART = 20,  /* A hold exceeds its need only within this part of the remaining money. */
@@ -30,11 +42,7 @@ static int64_t capped(__int128 amount)
 static bool is_small_in_balance(const struct core_machine *m, const struct core_admitted *call,
                                 int64_t amount)
 {
-    const struct core_org *org = call->org;
-    int64_t available = core_spendable(org);
-    if (!core_path_inside(call->path))
-        available -= org->aside.free;
-    return room_for(m, amount, org->account[CORE_HELD] - org->unconfirmed) <= available;
+    return room_for(m, amount, open_in_balance(call->org)) <= free_in_balance(call);
 }
 
 /* Returns whether `amount` would exceed a soft limit that throttles or downgrades later calls, and
@@ -68,14 +76,14 @@ static bool is_small_in_path(const struct core_machine *m, const struct core_pat
     for (uint32_t i = 0; i < path->n; i++) {
         const struct core_child *child = path->e[i];
         const int64_t room = capped(room_for(m, amount, child->held - child->unconfirmed));
-        if (core_path_refuses(path, i, room))
+        if (room > core_path_room(path, i))
             return false;
     }
     return true;
 }
 
-int64_t core_larger_hold(const struct core_machine *m, const struct core_admitted *call,
-                         const struct proto_candidate *candidate)
+static int64_t within_twentieth(const struct core_machine *m, const struct core_admitted *call,
+                                const struct proto_candidate *candidate)
 {
     const int64_t step = (candidate->wanted - candidate->amount) / WANTED_STEPS;
     for (int64_t i = 0; i < WANTED_STEPS; i++) {
@@ -86,4 +94,73 @@ int64_t core_larger_hold(const struct core_machine *m, const struct core_admitte
             return amount;
     }
     return call->needed;
+}
+
+/* ---- a quarter ---- */
+/* These are rules of PROTO_LEVEL_OPTIONAL, so they must never change. */
+enum {
+    OPTIONAL_PART = 4,
+    /* A hold that gets less than it wants keeps so many leading binary digits. So it does not show
+     * the exact remainder, and loses less than 1/32, however much it wants. */
+    OPTIONAL_DIGITS = 6,
+};
+
+/* The largest hold that each rule allows, with the fee. */
+struct quarters {
+    __int128 of_unspent; /* for it and the open holds together */
+    __int128 of_free;    /* for it alone */
+};
+
+/* Lowers *q to what one ceiling allows. That ceiling does not count `exempt` of the hold. */
+static void fit_into(struct quarters *q, int64_t free, int64_t open, int64_t exempt)
+{
+    const __int128 unspent = (__int128)free + open;
+    q->of_unspent = MIN(q->of_unspent, unspent / OPTIONAL_PART - open + exempt);
+    q->of_free = MIN(q->of_free, (__int128)free / OPTIONAL_PART + exempt);
+}
+
+static struct quarters quarters_of(const struct core_admitted *call)
+{
+    struct quarters q = {INT64_MAX, INT64_MAX};
+    fit_into(&q, free_in_balance(call), open_in_balance(call->org), 0);
+    for (uint32_t i = 0; i < call->budgets->n; i++) {
+        const struct core_budget_match *match = &call->budgets->e[i];
+        const int64_t free = core_budget_free(match);
+        /* A fallback model gets the larger output limit, too, so its part grows with the hold. */
+        const int64_t exempt = match->of_others ? call->needed - match->part : 0;
+        if (free != INT64_MAX)
+            fit_into(&q, free, core_budget_open(match), exempt);
+    }
+    for (uint32_t i = 0; i < call->path->n; i++) {
+        const struct core_child *child = call->path->e[i];
+        fit_into(&q, core_path_room(call->path, i), child->held - child->unconfirmed, 0);
+    }
+    return q;
+}
+
+static int64_t leading_digits(int64_t amount)
+{
+    const int dropped = MAX(core_amount_bits(amount) - OPTIONAL_DIGITS, 0);
+    return amount >> dropped << dropped;
+}
+
+static int64_t within_quarter(const struct core_admitted *call,
+                              const struct proto_candidate *candidate, enum proto_share share)
+{
+    const struct quarters q = quarters_of(call);
+    int64_t wanted;
+    if (core_with_fee(call->org->fee_ppm, candidate->wanted, &wanted) &&
+        (wanted <= q.of_unspent || (share == PROTO_SHARE_OWN_LIMIT && wanted <= q.of_free)))
+        return wanted;
+    if (q.of_unspent <= call->needed)
+        return call->needed;
+    return MAX(leading_digits((int64_t)q.of_unspent), call->needed);
+}
+
+int64_t core_larger_hold(const struct core_machine *m, const struct core_admitted *call,
+                         const struct proto_candidate *candidate, enum proto_share share)
+{
+    if (share == PROTO_SHARE_SMALL)
+        return within_twentieth(m, call, candidate);
+    return within_quarter(call, candidate, share);
 }

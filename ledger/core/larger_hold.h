@@ -1,12 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Decides how much of a candidate's `wanted` amount an admitted call gets (proto/command.h).
  *
- * A hold exceeds its need only if money is ample: in the balance, and in each budget and child key
- * of the call, the open holds and the new one together must stay within a twentieth of the unspent
- * money. So larger holds take at most 5% of the room of other calls, and an outage can break only a
- * few of them at once. An unconfirmed hold counts as spent, because it may stay for a day.
+ * A hold exceeds its need only if money is ample in the balance, and in each budget and child key
+ * that can refuse the call. The reserve's `share` says what is ample:
  *
- * Below PROTO_LEVEL_ALL_WANTED, all earlier holds count as spent, so each hold is judged alone.
+ *   SMALL       The open holds and the new one together stay within a twentieth of the unspent
+ *               money, and of what is left below a soft limit that throttles or downgrades. So an
+ *               outage can break only a few such holds at once.
+ *   OPTIONAL    They stay within a quarter of the unspent money. The excess is an optional part
+ *               (optional.h), which soft limits and auto-topup ignore, so they do not limit it.
+ *   OWN_LIMIT   The same, but the hold gets all of `wanted` if that is at most a quarter of the
+ *               free money, which is neither spent nor held.
+ *
+ * An unconfirmed hold counts as spent, because it may stay for a day. Below PROTO_LEVEL_ALL_WANTED,
+ * all earlier holds count as spent, so each hold is judged alone.
  */
 #ifndef HOLDFAST_LEDGER_CORE_LARGER_HOLD_H
 #define HOLDFAST_LEDGER_CORE_LARGER_HOLD_H
@@ -24,6 +31,6 @@ struct core_admitted {
 /* Returns the amount to hold, with the fee. It is at least call->needed. The candidate must want
  * more than its `amount`. */
 int64_t core_larger_hold(const struct core_machine *m, const struct core_admitted *call,
-                         const struct proto_candidate *candidate);
+                         const struct proto_candidate *candidate, enum proto_share share);
 
 #endif

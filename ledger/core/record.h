@@ -450,6 +450,7 @@ struct core_org {
     uint8_t refusal_mail;   /* from PROTO_LEVEL_REFUSAL_MAIL on (refusal_mail.h) */
     uint16_t target_scopes; /* as limit_scopes, for target limits (target_limit.h) */
     uint8_t pad[4];
+    int64_t optional; /* the optional parts in `held`, from PROTO_LEVEL_OPTIONAL on (optional.h) */
 };
 
 /* Sums of the transfers since the record was made. unpaid_usage: from writeoff to usage. */
@@ -614,6 +615,7 @@ struct core_counter {
     int64_t covered; /* the part of `held` that was set aside (aside.h) */
     int64_t written_off; /* the part of `spent` that nobody was charged (write_off.h) */
     int64_t raised_by_lead; /* the part of `raised` that a team's lead has added (lead_raise.h) */
+    int64_t optional;       /* the optional parts in `held` (optional.h) */
 };
 
 /* Names a counter. Its bytes are also the end of the counter's key. */
@@ -740,11 +742,22 @@ enum core_lease {
     CORE_LEASE_SILENT = 0x20,
     CORE_LEASE_LAPSED = 0x30,
 };
-enum { CORE_HOLD_LEASE_BITS = 0x30, CORE_HOLD_CANDIDATE_BITS = 0x07 };
+enum { CORE_HOLD_LEASE_BITS = 0x30, CORE_HOLD_CANDIDATE_BITS = 0x03 };
+_Static_assert(PROTO_MAX_candidate <= CORE_HOLD_CANDIDATE_BITS + 1, "a candidate's number fits");
 /* From PROTO_LEVEL_SHRINK on, this bit of `candidate` says that an extend has lowered the hold. */
 enum { CORE_HOLD_HAS_SHRUNK = 0x08 };
+/* From PROTO_LEVEL_OPTIONAL on, with this bit of `candidate`, the struct below follows the number of
+ * the child key, or stands in its place (optional.h). */
+enum { CORE_HOLD_HAS_OPTIONAL = 0x04 };
+struct core_hold_optional {
+    int64_t held;    /* the part of the open hold that is optional */
+    int64_t freed;   /* what the hold gave back when it became unconfirmed */
+    uint8_t is_kept; /* the org had the strict ceiling at the reserve, so nothing is freed */
+    uint8_t pad[7];
+};
+enum { CORE_HOLD_OPTIONAL_WORDS = sizeof(struct core_hold_optional) / sizeof(int64_t) };
 
-/* The amount held is from_promo + from_available; `extended` is the part that extends added.
+/* The amount held is from_promo + from_available; `extended` is its change since the reserve.
  * Followed by the counters of the budgets, then by their parts if it has any (core_hold_parts), then
  * by the counters of the limits on calls and tokens (core_hold_rates). */
 struct core_hold {
@@ -1090,7 +1103,7 @@ struct core_outbox_item {
     uint32_t attempts; /* that have failed */
     uint8_t dead, note_n;
     uint8_t kind; /* enum core_item_kind */
-    uint8_t share; /* enum proto_share, from PROTO_LEVEL_ALERT_SHARES on */
+    uint8_t share; /* enum proto_alert_share, from PROTO_LEVEL_ALERT_SHARES on */
     char note[PROTO_NAME_MAX];
 };
 
@@ -1136,6 +1149,8 @@ struct core_audit {
  * nodes store equal bytes, and older programs can read them until the level is raised.
  * A record with a tail (key, hold, price, audit) cannot grow so: it gets a second table or tail. */
 #define CORE_GROWN(X)                                                                              \
+    X(org, core_org, PROTO_LEVEL_OPTIONAL, 696)                                                    \
+    X(counter, core_counter, PROTO_LEVEL_OPTIONAL, 104)                                            \
     X(org, core_org, PROTO_LEVEL_CEILING, 688)                                                     \
     X(counter, core_counter, PROTO_LEVEL_LEADS, 96)                                                \
     X(user, core_user, PROTO_LEVEL_SIGHT, 784)                                                     \
@@ -1190,7 +1205,7 @@ static inline size_t core_record_stored(unsigned table, const void *value, size_
 }
 
 _Static_assert(sizeof(struct core_group) == 384, "group record");
-_Static_assert(sizeof(struct core_org) == 696, "org record");
+_Static_assert(sizeof(struct core_org) == 704, "org record");
 _Static_assert(sizeof(struct core_month) == 160, "month record");
 _Static_assert(sizeof(struct core_zone) == 1096, "zone record");
 _Static_assert(sizeof(struct core_cred) == 32, "cred record");
@@ -1203,7 +1218,7 @@ _Static_assert(sizeof(struct core_guardrail) == 296, "guardrail record");
 _Static_assert(sizeof(struct core_binding) == 24, "binding record");
 _Static_assert(sizeof(struct core_budget_index) == 36, "budget index record");
 _Static_assert(sizeof(struct core_limit_index) == 56, "limit index record");
-_Static_assert(sizeof(struct core_counter) == 104, "counter record");
+_Static_assert(sizeof(struct core_counter) == 112, "counter record");
 _Static_assert(sizeof(struct core_counter_ref) == 32, "a hold's counter");
 _Static_assert(sizeof(struct core_streak) == 184, "streak record");
 _Static_assert(sizeof(struct core_mailed_refusal) == 24, "mailed refusal record");
@@ -1219,6 +1234,7 @@ _Static_assert(sizeof(struct core_limited) == 64, "a limit and its rate: a line 
 _Static_assert(sizeof(struct core_rate) == 40, "rate record");
 _Static_assert(sizeof(struct core_rate_steps) == 104, "steps record");
 _Static_assert(sizeof(struct core_hold_rate) == 36, "a hold's rate");
+_Static_assert(sizeof(struct core_hold_optional) == 24, "a hold's optional part");
 _Static_assert(sizeof(struct core_hold) == 120, "hold record");
 _Static_assert(sizeof(struct core_closed) == 160, "closed record");
 _Static_assert(sizeof(struct core_write_offs) == 1216, "write_offs record");
@@ -1250,8 +1266,9 @@ _Static_assert(sizeof(struct core_setting) == 144, "setting record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");
 _Static_assert(sizeof(struct core_shares) == 248, "shares record");
 _Static_assert(sizeof(struct proto_point) == 16, "price points are stored as they are");
-_Static_assert(sizeof(struct core_hold) + sizeof(uint64_t) +
-                       CORE_HOLD_COUNTERS_ALL * (sizeof(struct core_counter_ref) + sizeof(int64_t)) +
+_Static_assert(sizeof(struct core_hold) + sizeof(uint64_t) + sizeof(struct core_hold_optional) +
+                       CORE_HOLD_COUNTERS_ALL *
+                           (sizeof(struct core_counter_ref) + sizeof(int64_t)) +
                        CORE_HOLD_RATES * sizeof(struct core_hold_rate) <=
                    CORE_VALUE_MAX,
                "the largest hold");
@@ -1351,10 +1368,23 @@ static inline uint64_t *core_hold_child(const struct core_hold *h)
 {
     return (uint64_t *)core_hold_parts(h) + core_hold_parts_n(h);
 }
+static inline bool core_hold_has_optional(const struct core_hold *h)
+{
+    return (h->candidate & CORE_HOLD_HAS_OPTIONAL) != 0;
+}
+static inline struct core_hold_optional *core_hold_optional_of(const struct core_hold *h)
+{
+    return (struct core_hold_optional *)(core_hold_child(h) + (core_hold_has_child(h) ? 1 : 0));
+}
 /* The 64-bit words between its counters and its rates. */
 static inline unsigned core_hold_words(const struct core_hold *h)
 {
-    return core_hold_parts_n(h) + (core_hold_has_child(h) ? 1 : 0);
+    unsigned words = core_hold_parts_n(h);
+    if (core_hold_has_child(h))
+        words++;
+    if (core_hold_has_optional(h))
+        words += CORE_HOLD_OPTIONAL_WORDS;
+    return words;
 }
 static inline size_t core_hold_size(unsigned counters, unsigned words, unsigned rates)
 {

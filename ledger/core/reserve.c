@@ -20,6 +20,7 @@
 #include "ledger/core/idempotency.h"
 #include "ledger/core/larger_hold.h"
 #include "ledger/core/lease.h"
+#include "ledger/core/optional.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/refusal_mail.h"
 #include "ledger/core/refusing.h"
@@ -113,6 +114,7 @@ static enum proto_code reserve_check(const struct proto_command *c)
     const struct proto_reserve *v = &c->body.reserve;
     if (proto_hash_none(&v->token) || v->candidates.n == 0 || v->ttl_us <= 0 ||
         v->ttl_us > CORE_TTL_MAX_US || v->flags > PROTO_RESERVE_FLAGS ||
+        v->share > PROTO_SHARE_OWN_LIMIT ||
         ((v->flags & PROTO_RESERVE_TOOL) && !names_only_a_tool(v)))
         return PROTO_MALFORMED;
     for (uint32_t i = 0; i < v->candidates.n; i++) {
@@ -487,17 +489,19 @@ static bool has_strict_token_limit(const struct admission *a)
 }
 
 /* Returns the hold of an admitted call, with the fee. A strict limit has counted only the tokens that
- * the candidate's `amount` buys, so such a call gets no more. */
+ * the candidate's `amount` buys, so such a call gets no more. Only with its client's own limit does a
+ * call claim the tokens of `wanted`. */
 static int64_t amount_to_hold(const struct core_machine *m, const struct core_command *x,
                               const struct admission *a)
 {
     const struct proto_reserve *c = &x->c->body.reserve;
     const struct proto_candidate *v = &c->candidates.e[a->chosen];
-    if (v->wanted <= v->amount || (c->flags & PROTO_RESERVE_FREE) || has_strict_token_limit(a))
+    if (v->wanted <= v->amount || (c->flags & PROTO_RESERVE_FREE) ||
+        (c->share != PROTO_SHARE_OWN_LIMIT && has_strict_token_limit(a)))
         return a->amount[a->chosen];
     const struct core_admitted call = {
         .org = x->org, .path = &a->path, .budgets = &a->budgets, .needed = a->amount[a->chosen]};
-    return core_larger_hold(m, &call, v);
+    return core_larger_hold(m, &call, v, c->share);
 }
 
 /* ---- the effect ---- */
@@ -582,6 +586,7 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     const struct proto_reserve *c = &x->c->body.reserve;
     const struct proto_uuid *id = &x->c->head.id;
     const int64_t amount = amount_to_hold(m, x, a);
+    const int64_t optional = c->share == PROTO_SHARE_SMALL ? 0 : amount - a->amount[a->chosen];
     if (core_expiry_queue_grow(&m->expiry)) {
         core_fail(m, -ENOMEM, "no memory for the open holds");
         return;
@@ -591,6 +596,8 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     unsigned words = a->budgets.has_parts ? a->budgets.n : 0;
     if (x->who.child)
         words++;
+    if (optional > 0)
+        words += CORE_HOLD_OPTIONAL_WORDS;
     struct core_hold *h = core_put(m, &k, core_hold_size(a->budgets.n, words, a->rates.n));
     h->digest = x->digest;
     h->token = core_short_hash_of(&c->token);
@@ -613,11 +620,13 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     const bool above_soft = m->group.level >= PROTO_LEVEL_SKIPPED && misses_cheaper(a);
     const int64_t most =
         h->grows && m->group.level >= PROTO_LEVEL_SHRINK ? most_of(x, a, amount) : 0;
-    core_budget_hold(m, &a->subject, &a->budgets, amount, h);
+    core_budget_hold(m, &a->subject, &a->budgets, amount, optional, h);
     if (x->who.child) {
         core_path_left(&a->path, &left);
         core_path_hold(m, &x->org_id, &a->path, amount, h);
     }
+    if (optional > 0)
+        core_optional_begin(m, &x->org_id, x->org, h, optional);
     if (a->rates.n > 0) {
         core_rate_hold(m, &a->subject, &a->rates, &a->call, h);
         const bool has_limit = a->rates.e[0].ref.of != CORE_RATE_OF_BUDGET; /* Limits come first. */

@@ -60,7 +60,7 @@ static int64_t count_cached(const struct proto_settle *c, int64_t tokens)
 /* All of it: a model without a price, or a direct client that says more or nothing. */
 static void charge_held(uint32_t fee_ppm, const struct core_hold *h, struct core_charge *ch)
 {
-    core_charge_split(core_hold_amount(h), fee_ppm, &ch->cost, &ch->fee);
+    core_charge_split(core_hold_granted(h), fee_ppm, &ch->cost, &ch->fee);
 }
 
 static enum proto_code find_charge(struct core_machine *m, const struct core_command *x,
@@ -89,7 +89,7 @@ static enum proto_code find_charge(struct core_machine *m, const struct core_com
             return code;
         if (proto_fee(ch->cost, fee_ppm, &ch->fee))
             return PROTO_AMOUNT_OVERFLOW;
-        const bool exceeds_hold = ch->cost > core_hold_amount(h) - ch->fee;
+        const bool exceeds_hold = ch->cost > core_hold_granted(h) - ch->fee;
         if ((direct && exceeds_hold) || (c->source == PROTO_COST_HOLD && !exceeds_hold))
             charge_held(fee_ppm, h, ch);
     }

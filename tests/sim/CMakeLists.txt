@@ -27,7 +27,7 @@ set(shadow billing_draw.c books.c people_draw.c people_draw_access.c shadow_acce
            shadow_hold.c shadow_invites.c shadow_keys.c shadow_leases.c shadow_logins.c shadow_member_budgets.c
            shadow_names.c shadow_others.c shadow_outbox.c shadow_people_check.c shadow_providers.c shadow_rates.c shadow_reserve.c
            shadow_rules.c shadow_scim.c shadow_sender.c shadow_shares.c shadow_sign_in.c shadow_standing.c shadow_users.c shadow_write_offs.c
-           shadow_sight.c shadow_zone.c shadow_binding.c shadow_leads.c shadow_refusal_mail.c people_draw_leads.c)
+           shadow_optional.c shadow_sight.c shadow_zone.c shadow_binding.c shadow_leads.c shadow_refusal_mail.c people_draw_leads.c)
 add_library(sim_shadow OBJECT ${shadow})
 target_link_libraries(sim_shadow PUBLIC holdfast_core)
 add_executable(core-shadow campaign.c core_shadow.c mutants_batches.c mutants_billing.c mutants_people.c

@@ -221,7 +221,7 @@ static bool same_counter(const struct shadow_counter *c, const struct proto_uuid
            c->used_us == v->used_until_us && c->unconfirmed == v->unconfirmed &&
            c->raised == v->raised && c->growing == v->growing &&
            c->raised - c->raised_by_admin == v->raised_by_lead &&
-           c->written_off == v->written_off &&
+           c->written_off == v->written_off && c->optional == v->optional &&
            (c->last_hold > 0) == (v->admitted_bits > 0) &&
            shadow_covered(&w.shadow, c) == v->covered;
 }

@@ -280,6 +280,8 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_key_create *key = &c->body.key_create;
     if (c->head.kind == PROTO_CMD_guardrail_put && guard->whole_request != 0)
         return 21;
+    if (c->head.kind == PROTO_CMD_reserve && c->body.reserve.share != 0)
+        return 21;
     if (c->head.kind == PROTO_CMD_budget_put && budget->replaceable)
         return 20;
     for (uint32_t i = 0; c->head.kind == PROTO_CMD_reserve && i < c->body.reserve.candidates.n; i++)
@@ -592,7 +594,8 @@ static unsigned check_values(const struct proto_command *c)
     case PROTO_CMD_rebate:
         return shadow_rebate_values(&c->body.rebate);
     case PROTO_CMD_reserve:
-        if (c->body.reserve.ttl_us <= 0 || c->body.reserve.ttl_us > DAY)
+        if (c->body.reserve.ttl_us <= 0 || c->body.reserve.ttl_us > DAY ||
+            c->body.reserve.share > 2)
             return PROTO_MALFORMED;
         if (c->body.reserve.candidates.e[0].model.n == 0 &&
             (c->body.reserve.candidates.e[0].price.n > 0 || c->body.reserve.like.n > 0))

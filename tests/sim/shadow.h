@@ -204,6 +204,7 @@ struct shadow_counter {
     int64_t spent, held, overrun;
     int64_t written_off;          /* part of `spent` */
     int64_t unconfirmed, growing; /* parts of `held` */
+    int64_t optional;             /* likewise */
     int64_t raised, raised_by_admin;
     unsigned times_set;             /* money spent ahead was looked for after this many */
     bool unused;                    /* its holds have ended and nothing was charged: it is gone */
@@ -249,6 +250,9 @@ struct shadow_hold {
     int64_t counted, counted_off;
     int64_t child_off, child_freed; /* its children's write-off; what they count no more */
     bool shrunk;
+    bool was_strict;                  /* the org's ceiling at the reserve */
+    bool others_known;                /* a settle has said which other models have run */
+    int64_t optional, freed, retaken; /* shadow_optional.h */
     int64_t end_us, assumed_cost, assumed_fee;
     uint64_t index, settle_index;
     uint32_t settle_ordinal;
@@ -297,6 +301,7 @@ struct shadow_zone {
 enum { SHADOW_OUTAGES = 3 };
 
 struct shadow_org {
+    int64_t optional;                        /* the optional parts of its open holds */
     int64_t outage_until_us[SHADOW_OUTAGES]; /* of each provider; 0: none is open */
     int64_t trouble_until_us[2][SHADOW_OUTAGES]; /* the same, by kind and subject */
     bool there, paused, operator_paused, allow_unpriced, provisional_prices, deleted;
@@ -532,6 +537,8 @@ void shadow_keys(struct shadow *s, unsigned org, const struct shadow_sender *by,
 /* ---- shadow_hold.c ---- */
 /* Held by the org's unconfirmed holds. */
 int64_t shadow_unconfirmed(const struct shadow *s, unsigned org);
+/* The reverse of shadow_draw. Promo returns last. */
+void shadow_undraw(struct shadow *s, struct shadow_hold *h, int64_t less);
 int64_t shadow_id_us(const struct proto_uuid *id);
 struct shadow_hold *shadow_hold_find(struct shadow *s, unsigned org, const struct proto_uuid *id);
 void shadow_settle(struct shadow *s, const struct proto_command *c, struct proto_result *r);

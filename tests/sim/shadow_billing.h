@@ -266,6 +266,12 @@ struct shadow_heads {
     X(inside_call_ends_in_debt)                                                                    \
     X(wanted_in_part)                                                                              \
     X(wanted_beside_open_holds)                                                                    \
+    X(own_limit_kept)                                                                              \
+    X(optional_in_part)                                                                            \
+    X(optional_freed)                                                                              \
+    X(optional_kept)                                                                               \
+    X(freed_part_retaken)                                                                          \
+    X(assumed_charge_raised)                                                                       \
     X(call_rerouted)                                                                               \
     X(month_with_debt)                                                                             \
     X(month_with_transfers)                                                                        \

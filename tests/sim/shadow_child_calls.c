@@ -7,7 +7,7 @@ struct shadow_sums shadow_child_sums(const struct shadow_child *child)
 {
     struct shadow_sums sum = {0};
     for (const struct shadow_hold *h = child->newest; h; h = h->older[child->depth - 1]) {
-        const int64_t amount = shadow_amount(h);
+        const int64_t amount = shadow_amount(h) - h->retaken;
         if (h->state > UNCONFIRMED) {
             sum.spent = shadow_capped((__int128)sum.spent + h->first_charge - h->child_freed);
             sum.written_off += h->child_off;

@@ -50,6 +50,8 @@ void shadow_children(struct shadow *s, unsigned org, const struct shadow_cred *w
 
 /* ---- shadow_child_calls.c: the calls of a child ---- */
 struct shadow_sums shadow_child_sums(const struct shadow_child *child);
+/* Whether the hold has a child, and the ledger still has that child and its ancestors. */
+bool shadow_children_are_known(const struct shadow *s, const struct shadow_hold *h);
 int64_t shadow_child_left(const struct shadow_child *child);
 void shadow_child_rename(const struct shadow_child *child, struct proto_reserve *v);
 /* Checks the child's own budget. inside: the amount was set aside in it. */

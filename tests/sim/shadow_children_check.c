@@ -185,7 +185,7 @@ static enum cover cover_in_org(unsigned org)
     return worst;
 }
 
-/* Once there is ample room, only an admin's change or an overrun may take it away. */
+/* Once there is ample room, only an admin's change, an overrun or a late report may take it away. */
 static void check_aside(unsigned org)
 {
     const enum cover cover = cover_in_org(org);
@@ -195,6 +195,12 @@ static void check_aside(unsigned org)
         return;
     shadow_seen.promise_checked_when_tight += cover == COVER_ENOUGH;
     need(cover != COVER_SHORT, "money that was set aside is not there");
+}
+
+static bool has_retaken(const struct proto_uuid *id)
+{
+    const struct shadow_hold *h = shadow_hold_find(&w.shadow, w.shadow.about, id);
+    return h && h->cost + h->fee > shadow_amount(h) - h->retaken;
 }
 
 static bool may_take_room(const struct proto_command *c, const struct proto_result *r)
@@ -211,6 +217,10 @@ static bool may_take_room(const struct proto_command *c, const struct proto_resu
         return true;
     case PROTO_CMD_adjust: /* What a child gets back is set aside again. */
         return c->body.adjust.free_budget;
+    case PROTO_CMD_settle:
+        return (r->flags & PROTO_FLAG_OVERRUN) || has_retaken(&c->body.settle.hold);
+    case PROTO_CMD_hold_end:
+        return has_retaken(&c->body.hold_end.hold);
     default:
         return r->flags & PROTO_FLAG_OVERRUN;
     }

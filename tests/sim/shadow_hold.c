@@ -4,6 +4,7 @@
 #include "shadow.h"
 #include "shadow_binding.h"
 #include "shadow_children.h"
+#include "shadow_optional.h"
 #include "shadow_restores.h"
 
 #include <stdlib.h>
@@ -139,6 +140,18 @@ static int64_t give_back(struct shadow_org *o, const struct shadow_hold *h, int6
     return shadow_amount(h) - used;
 }
 
+void shadow_undraw(struct shadow *s, struct shadow_hold *h, int64_t less)
+{
+    struct shadow_org *o = &s->org[h->org];
+    const int64_t own = shadow_least(less, h->available);
+    const struct shadow_hold returned = {.promo = less - own, .available = own};
+    count(s, h, -less, 0, 0);
+    give_back(o, &returned, 0);
+    shadow_debt_hold_ended(o, &returned);
+    h->promo -= returned.promo;
+    h->available -= own;
+}
+
 static int by_deadline(const void *a, const void *b)
 {
     const struct shadow_hold *x = *(struct shadow_hold *const *)a;
@@ -180,6 +193,7 @@ static void time_is_up(struct shadow *s, struct shadow_hold *h)
         o->open--;
         h->state = UNCONFIRMED;
         shadow_topup_unconfirmed(o, h);
+        shadow_optional_free(s, h);
         h->end_us = s->clock_us + (o->unconfirmed_s ? o->unconfirmed_s : 86400) * INT64_C(1000000);
         return;
     }
@@ -360,10 +374,11 @@ static bool what_is_owed(const struct shadow *s, const struct shadow_hold *h,
     *flags |= c->source >= PROTO_COST_ESTIMATE ? PROTO_FLAG_ESTIMATED : 0;
     *flags |= c->source == PROTO_COST_PROVIDER && !told ? PROTO_FLAG_COST_REFUSED : 0;
     *cost = c->cost;
-    __int128 most = (__int128)shadow_amount(h) * 1000000 / (1000000 + h->fee_ppm);
+    const int64_t granted = shadow_amount(h) + h->freed;
+    __int128 most = (__int128)granted * 1000000 / (1000000 + h->fee_ppm);
     if (!told && (direct || h->model == 0)) {
         *cost = most;
-        *fee = shadow_amount(h) - *cost;
+        *fee = granted - *cost;
         *flags |= PROTO_FLAG_ESTIMATED;
     } else {
         if (!told) {
@@ -374,9 +389,9 @@ static bool what_is_owed(const struct shadow *s, const struct shadow_hold *h,
         if (*cost > INT64_MAX)
             return false;
         *fee = (*cost * h->fee_ppm + 999999) / 1000000;
-        if (*cost + *fee > shadow_amount(h) ? direct : c->source == PROTO_COST_HOLD) {
+        if (*cost + *fee > granted ? direct : c->source == PROTO_COST_HOLD) {
             *cost = most;
-            *fee = shadow_amount(h) - most;
+            *fee = granted - most;
         }
     }
     return fits(o, *cost, *fee);
@@ -467,8 +482,6 @@ static void correct(struct shadow *s, struct shadow_hold *h, int64_t *cost, int6
         h->line[i]->spent -= less;
         shadow_look(s, h->line[i]);
     }
-    for (unsigned i = 0; i < h->lines; i++)
-        h->part[i].spent = shadow_least(h->part[i].spent, h->part[i].held);
     o->key[h->key].spent -= usage + fees;
 }
 
@@ -481,7 +494,7 @@ static int64_t bearable(const struct shadow_org *o, int64_t unpaid)
 /* The hold's lines count the charge, and so much of the write-off. */
 static void count_end(struct shadow *s, struct shadow_hold *h, int64_t spent, int64_t off)
 {
-    const int64_t beyond = spent + off - shadow_amount(h);
+    const int64_t beyond = spent + off - (shadow_amount(h) - h->retaken);
     count(s, h, 0, spent + off, beyond > 0 ? beyond : 0);
     for (unsigned i = 0; i < h->lines; i++)
         h->line[i]->written_off += spent_in(h, i, spent + off) - spent_in(h, i, spent);
@@ -492,8 +505,11 @@ static void charge(struct shadow *s, struct shadow_hold *h, int64_t cost, int64_
                    uint8_t flags)
 {
     struct shadow_org *o = &s->org[h->org];
+    shadow_optional_set(s, h, 0);
+    if (h->state == UNCONFIRMED)
+        shadow_optional_retake(s, h, cost + fee);
     int64_t amount = shadow_amount(h), paid = 0, paid_fee = 0;
-    if ((__int128)cost + fee > amount)
+    if ((__int128)cost + fee > amount + h->freed)
         flags |= PROTO_FLAG_OVERRUN;
     if (h->state != OPEN)
         flags |= PROTO_FLAG_LATE;
@@ -503,9 +519,13 @@ static void charge(struct shadow *s, struct shadow_hold *h, int64_t cost, int64_
     shadow_seen.child_corrected += h->child && h->state == ASSUMED;
     shadow_seen.inside_call_ends_in_debt += held && shadow_is_inside(h->child) && o->debt > 0;
     if (h->state == ASSUMED) {
-        correct(s, h, &cost, &fee);
         paid = cost;
         paid_fee = fee;
+        correct(s, h, &paid, &paid_fee);
+        const int64_t unpaid = shadow_optional_charge(s, h, cost, fee, &paid, &paid_fee);
+        cost = paid + unpaid;
+        for (unsigned i = 0; i < h->lines; i++)
+            h->part[i].spent = shadow_least(h->part[i].spent, h->part[i].held);
     } else if (h->state != WAIVED) {
         paid = shadow_least(cost, amount);
         paid_fee = shadow_least(fee, amount - paid);
@@ -600,6 +620,7 @@ void shadow_settle(struct shadow *s, const struct proto_command *c, struct proto
         h->by_option = by_option;
         h->cut_short = !h->ended_by_ledger && (v->status == 402 || v->status == 429);
         shadow_rates_end(s, h, v);
+        shadow_optional_set(s, h, 0); /* before a part leaves its pool */
         shadow_others_ran(s, h, v);
         pay(s, h, (int64_t)cost, (int64_t)fee, flags, r);
     }
@@ -683,7 +704,6 @@ static unsigned extend_refused(struct shadow *s, unsigned org, const struct shad
 /* Once, from the amount that the sender knows, and not below what other models hold. */
 static void shrink(struct shadow *s, const struct proto_extend *v, struct shadow_hold *h)
 {
-    struct shadow_org *o = &s->org[h->org];
     const int64_t from = shadow_amount(h);
     __int128 to = shadow_with_fee(h->fee_ppm, v->shrink_to);
     for (unsigned i = 0; i < h->lines; i++)
@@ -699,13 +719,9 @@ static void shrink(struct shadow *s, const struct proto_extend *v, struct shadow
     h->grows = !v->whole;
     for (unsigned i = 0; i < h->lines; i++)
         h->line[i]->growing += grows_in(h, i) ? (int64_t)to : 0;
-    const int64_t less = from - (int64_t)to, own = shadow_least(less, h->available);
-    const struct shadow_hold returned = {.promo = less - own, .available = own};
-    count(s, h, -less, 0, 0);
-    give_back(o, &returned, 0);
-    shadow_debt_hold_ended(o, &returned);
-    h->promo -= returned.promo;
-    h->available -= own;
+    const int64_t less = from - (int64_t)to;
+    shadow_optional_set(s, h, h->optional - shadow_least(less, h->optional));
+    shadow_undraw(s, h, less);
     h->extended -= less;
     h->shrunk = true;
 }
@@ -776,7 +792,7 @@ void shadow_hold_end(struct shadow *s, unsigned org, const struct proto_hold_end
     } else if (h->state == OPEN && !h->batch && !s->org[org].key[h->key].revoked &&
                shadow_child_state(s, h->child) == PROTO_OK) {
         shadow_code(r, PROTO_HOLD_OPEN);
-    } else if (v->amount > shadow_amount(h)) {
+    } else if (v->amount > shadow_amount(h) + h->freed) {
         shadow_code(r, PROTO_ADJUST_EXCEEDS_CHARGE);
     } else {
         split(h, v->amount, &cost, &fee);

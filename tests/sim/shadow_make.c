@@ -303,6 +303,8 @@ static void make_reserve(unsigned org)
     }
     if (later_field(11))
         add_providers(v);
+    if (shadow_level(&w.shadow) >= 20 && later_field(21))
+        add_share(v);
     if (one_in(8)) { /* a direct client */
         v->candidates.n = 1;
         v->candidates.e[0].model = proto_str_of("");

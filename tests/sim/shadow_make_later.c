@@ -51,6 +51,18 @@ struct proto_str many_models(void)
     return (struct proto_str){bytes, (uint32_t)list.n};
 }
 
+/* Most of these calls need little, so that their reports often exceed the need. */
+void add_share(struct proto_reserve *v)
+{
+    v->share = one_in(40) ? 3 : (uint8_t)(1 + rnd(2));
+    for (uint32_t i = 0; i < v->candidates.n && !one_in(4); i++) {
+        struct proto_candidate *candidate = &v->candidates.e[i];
+        if (candidate->wanted < candidate->amount)
+            candidate->wanted = candidate->amount;
+        candidate->amount /= 16;
+    }
+}
+
 /* Some come late, and name an amount that the hold no longer has. */
 void add_shrink(const struct shadow_hold *h, struct proto_extend *v)
 {

@@ -233,6 +233,7 @@ void shadow_others_ran(struct shadow *s, struct shadow_hold *h, const struct pro
 {
     struct proto_candidate other[OTHERS];
     const unsigned others = read_others(v->others, other);
+    h->others_known = v->others_known;
     for (unsigned i = 0; i < h->lines && v->others_known && h->state <= UNCONFIRMED; i++)
         if (is_pool(&h->line[i]->instance))
             leave_pool(s, h, i, other, others);

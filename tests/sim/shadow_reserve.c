@@ -4,6 +4,7 @@
 #include "shadow.h"
 #include "shadow_binding.h"
 #include "shadow_children.h"
+#include "shadow_optional.h"
 
 #include <fnmatch.h>
 #include <stdio.h>
@@ -364,14 +365,36 @@ static int64_t cost_to_hold(struct shadow *s, unsigned org, const struct proto_r
     return cost;
 }
 
+/* Returns the hold with its fee. */
+static int64_t amount_to_hold(struct shadow *s, unsigned org, const struct proto_reserve *c,
+                              struct choice *ch)
+{
+    const uint32_t fee_ppm = s->org[org].fee_ppm;
+    const struct proto_candidate *v = &c->candidates.e[ch->chosen];
+    if (c->share == PROTO_SHARE_SMALL)
+        return (int64_t)shadow_with_fee(fee_ppm, cost_to_hold(s, org, c, ch));
+    const struct shadow_wish wish = {.org = org,
+                                     .child = ch->child,
+                                     .line = ch->line,
+                                     .lines = ch->n,
+                                     .needed = (int64_t)shadow_with_fee(fee_ppm, v->amount),
+                                     .wanted = shadow_with_fee(fee_ppm, v->wanted),
+                                     .is_own_limit = c->share == PROTO_SHARE_OWN_LIMIT};
+    if (v->wanted <= v->amount || (c->flags & PROTO_RESERVE_FREE) ||
+        (!wish.is_own_limit && shadow_rates_are_strict(s, org, ch->rate, ch->rates)))
+        return wish.needed;
+    return shadow_optional_grant(s, &wish);
+}
+
 static void admit(struct shadow *s, unsigned org, uint32_t key, const struct proto_command *c,
                   const struct proto_hash *digest, struct choice *ch, struct proto_result *r)
 {
     const struct proto_reserve *v = &c->body.reserve;
     struct shadow_org *o = &s->org[org];
     struct proto_reserved before = {0};
-    const int64_t cost = cost_to_hold(s, org, v, ch);
-    const int64_t amount = (int64_t)shadow_with_fee(o->fee_ppm, cost);
+    const int64_t amount = amount_to_hold(s, org, v, ch);
+    const int64_t needed = (int64_t)shadow_with_fee(o->fee_ppm, v->candidates.e[ch->chosen].amount);
+    const int64_t optional = v->share == PROTO_SHARE_SMALL ? 0 : amount - needed;
     if (shadow_level(s) >= 15 && (v->flags & PROTO_RESERVE_GROWS) != 0)
         before.most = most_of(s, org, ch, amount);
     struct shadow_hold *h = shadow_hold_new(s, org, &c->head.id);
@@ -401,6 +424,8 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     h->deadline_us = s->clock_us + v->ttl_us;
     for (unsigned i = 0; i < ch->n; i++) {
         struct shadow_line *l = &ch->line[i];
+        if (l->of_others)
+            l->part += optional;
         if (l->pooled) {
             const int64_t part = l->part;
             *l = shadow_line(s, org, l->number, proto_str_of(SHADOW_POOL));
@@ -426,10 +451,12 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     h->lines = ch->n;
     o->open++;
     shadow_draw(s, h, amount);
+    shadow_optional_set(s, h, optional);
+    h->was_strict = o->strict;
     for (unsigned i = 0; i < h->lines; i++)
         h->line[i]->growing += h->grows && !h->part[i].of_others ? shadow_amount(h) : 0;
-    for (unsigned i = 0; i < h->lines && shadow_level(s) >= 12 && shadow_amount(h) > 0; i++)
-        h->line[i]->last_hold = shadow_amount(h);
+    for (unsigned i = 0; i < h->lines && shadow_level(s) >= 12 && amount > optional; i++)
+        h->line[i]->last_hold = amount - optional;
     shadow_rates_claim(s, h, v->tokens);
     h->replaces = ch->replaced != NULL;
     h->may_return = shadow_level(s) >= 21;

@@ -287,8 +287,11 @@ static int64_t limit_of(const struct shadow_line *l)
 static bool above_soft(const struct shadow_line *l, int64_t amount)
 {
     amount = asked_of(l, amount);
+    const __int128 optional =
+        (__int128)(l->counter ? l->counter->optional : 0) + (l->pool ? l->pool->optional : 0);
     return l->budget->soft > 0 && amount > 0 && !l->replaced &&
-           used(l) + amount > (__int128)l->budget->soft + (l->counter ? l->counter->raised : 0);
+           used(l) - optional + amount >
+               (__int128)l->budget->soft + (l->counter ? l->counter->raised : 0);
 }
 
 static __int128 headroom(const struct shadow_line *l)

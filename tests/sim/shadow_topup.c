@@ -55,7 +55,7 @@ static int64_t spent(const struct shadow_org *o)
 
 static int64_t running(const struct shadow *s, unsigned org)
 {
-    return s->org[org].account[CORE_HELD] - shadow_unconfirmed(s, org);
+    return s->org[org].account[CORE_HELD] - shadow_unconfirmed(s, org) - s->org[org].optional;
 }
 
 static int64_t most(int64_t a, int64_t b)
@@ -84,10 +84,10 @@ static void look_at_holds(struct shadow *s, unsigned org)
 {
     struct shadow_org *o = &s->org[org];
     struct shadow_billing *b = &o->billing;
-    const int64_t held = o->account[CORE_HELD];
+    const int64_t held = o->account[CORE_HELD] - o->optional;
     shadow_seen.goal_outlasts_holds += b->goal && !b->asked && usable(o) >= b->threshold;
     const int64_t kept = shadow_free_in_org(s, org);
-    if (usable(o) - kept >= b->threshold || (held == 0 && kept == 0) || b->goal)
+    if (usable(o) + o->optional - kept >= b->threshold || (held == 0 && kept == 0) || b->goal)
         return;
     shadow_seen.guard_stops_holds += spent(o) < b->guard.spent;
     shadow_seen.goal_of_holds += spent(o) >= b->guard.spent;
@@ -97,7 +97,7 @@ static void look_at_holds(struct shadow *s, unsigned org)
 
 void shadow_topup_funded(struct shadow_org *o)
 {
-    if (!o->billing.goal || usable(o) < o->billing.goal)
+    if (!o->billing.goal || usable(o) + o->optional < o->billing.goal)
         return;
     shadow_seen.goal_reached++;
     o->billing.goal = 0;
@@ -146,7 +146,8 @@ void shadow_topup_guard(struct shadow *s, const struct shadow_payment *p)
         const int64_t unused = p->amount / 2 - o->debt, now_running = running(s, p->org);
         shadow_seen.topup_pays_debt += o->debt > 0;
         b->guard.spent = unused > 0 ? shadow_capped((__int128)spent(o) + unused) : 0;
-        b->guard.held = shadow_least(most(b->guard.held, now_running), now_running + usable(o));
+        b->guard.held =
+            shadow_least(most(b->guard.held, now_running), now_running + o->optional + usable(o));
         b->guard.asked = b->asked;
         b->guard.index = s->index;
     } else {
@@ -160,7 +161,7 @@ void shadow_topup_unconfirmed(struct shadow_org *o, const struct shadow_hold *h)
     if (h->index > o->billing.guard.index)
         return;
     shadow_seen.guarded_hold_unconfirmed += o->billing.guard.held > 0;
-    o->billing.guard.held -= shadow_least(shadow_amount(h), o->billing.guard.held);
+    o->billing.guard.held -= shadow_least(shadow_amount(h) - h->optional, o->billing.guard.held);
 }
 
 bool shadow_topup_still_wanted(struct shadow *s, struct shadow_payment *p)

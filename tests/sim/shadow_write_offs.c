@@ -31,7 +31,7 @@ static int64_t in_line(const struct shadow_hold *h, unsigned i, int64_t amount)
     return h->part[i].of_others ? shadow_least(amount, h->part[i].spent) : amount;
 }
 
-static bool children_are_known(const struct shadow *s, const struct shadow_hold *h)
+bool shadow_children_are_known(const struct shadow *s, const struct shadow_hold *h)
 {
     for (const struct shadow_child *k = h->child; k; k = k->parent)
         if (shadow_child_is_dead(s, k))
@@ -62,7 +62,7 @@ void shadow_free_budgets(struct shadow *s, struct shadow_hold *h)
             shadow_least(in_line(h, i, before) - in_line(h, i, h->counted), c->written_off);
         shadow_look(s, c);
     }
-    if (children_are_known(s, h)) {
+    if (shadow_children_are_known(s, h)) {
         shadow_seen.room_of_child_freed += before > paid;
         h->child_freed += before - paid;
         h->child_off = 0;

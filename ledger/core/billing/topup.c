@@ -32,10 +32,16 @@ static int64_t spent_by(const struct core_org *org)
     return core_add_capped(org->account[CORE_USAGE], org->account[CORE_FEES]);
 }
 
+/* An optional part never causes a top-up, so it counts as free money. */
+static int64_t needed_by_holds(const struct core_org *org)
+{
+    return org->account[CORE_HELD] - org->optional;
+}
+
 /* What running calls and batches hold, or `least` if that is more. */
 static int64_t running_or(const struct core_org *org, int64_t least)
 {
-    const int64_t running = org->account[CORE_HELD] - org->unconfirmed;
+    const int64_t running = needed_by_holds(org) - org->unconfirmed;
     return running > least ? running : least;
 }
 
@@ -56,7 +62,7 @@ static void set_goal(struct core_machine *m, const struct proto_uuid *org_id, st
 static void follow_holds(struct core_machine *m, const struct proto_uuid *org_id,
                          struct core_org *org)
 {
-    const int64_t held = core_add_capped(org->account[CORE_HELD], org->aside.free);
+    const int64_t held = core_add_capped(needed_by_holds(org), org->aside.free);
     if (org->topup_goal == 0 && held > 0 && balance_of(org) - held < org->topup_below &&
         spent_by(org) >= core_billing_get(m, org_id)->guard_spent)
         set_goal(m, org_id, org, org->topup_below, false);
@@ -64,7 +70,7 @@ static void follow_holds(struct core_machine *m, const struct proto_uuid *org_id
 
 void core_topup_funded(struct core_machine *m, struct core_org *org)
 {
-    if (org->topup_goal == 0 || core_spendable(org) < org->topup_goal)
+    if (org->topup_goal == 0 || core_spendable(org) < org->topup_goal - org->optional)
         return;
     org->topup_goal = 0;
     core_touch(m, org);
@@ -105,7 +111,7 @@ void core_topup_unconfirmed(struct core_machine *m, const struct proto_uuid *org
     const struct core_billing *old = core_billing_get(m, org_id);
     if (old->guard_held == 0 || h->index > old->guard_index)
         return;
-    const int64_t left = old->guard_held - core_hold_amount(h);
+    const int64_t left = old->guard_held - (core_hold_amount(h) - core_hold_optional(h));
     core_billing_change(m, org_id)->guard_held = left > 0 ? left : 0;
 }
 

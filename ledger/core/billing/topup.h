@@ -27,6 +27,8 @@
  *  - If a reserve or extend lacks only credit, and one top-up is enough, its amount is the goal.
  *  - Money that is set aside (aside.h) counts like a hold in the first case, and is added to the
  *    goal in the second.
+ *  - The optional part of a hold (optional.h) counts as free money. It is held all the same, so a
+ *    call that lacks credit sets its goal even if such parts would cover it.
  * After a top-up that only a goal has caused, a *guard* prevents a chain of charges. Holds set no
  * goal until the org has spent half of that top-up. If a refusal has caused it, refusals wait, too.
  * For them, running holds count like spending, where they exceed the holds at that top-up.

@@ -34,9 +34,9 @@ static int64_t spared_in(const struct core_path *path, uint32_t i)
     return path->e[i]->growing / 2;
 }
 
-bool core_path_refuses(const struct core_path *path, uint32_t i, int64_t amount)
+int64_t core_path_room(const struct core_path *path, uint32_t i)
 {
-    return amount > headroom_in(path, i) - spared_in(path, i);
+    return headroom_in(path, i) - spared_in(path, i);
 }
 
 static enum proto_code refuse(struct core_command *x, const struct core_child *c, int64_t kept,
@@ -199,6 +199,12 @@ void core_path_unconfirm(struct core_machine *m, const struct proto_uuid *org_id
     if (h->grows)
         by.growing = -core_hold_amount(h);
     count_for_hold(m, org_id, h, &by);
+}
+
+void core_path_add_unconfirmed(struct core_machine *m, const struct proto_uuid *org_id,
+                               const struct core_hold *h, int64_t more)
+{
+    count_for_hold(m, org_id, h, &(struct change){.held = more, .unconfirmed = more});
 }
 
 void core_path_end(struct core_machine *m, const struct proto_uuid *org_id,

@@ -16,8 +16,8 @@ enum proto_code core_path_check(const struct core_machine *m, struct core_comman
                                 const struct core_path *path, int64_t amount, bool is_new,
                                 enum proto_code code);
 
-/* Returns whether the i-th child of the path refuses a new hold of this amount. */
-bool core_path_refuses(const struct core_path *path, uint32_t i, int64_t amount);
+/* Returns the most that a new hold can have of the i-th child of the path. It may be negative. */
+int64_t core_path_room(const struct core_path *path, uint32_t i);
 
 /* Checks an amount against the budgets, what is set aside in them, and the path. */
 static inline enum proto_code core_ceilings_check(struct core_machine *m, struct core_command *x,
@@ -40,7 +40,7 @@ int64_t core_path_unspent(const struct core_path *path);
 enum proto_code core_answer_child_quota(struct core_command *x, enum proto_child_bound bound,
                                         uint32_t limit);
 
-/* The next four follow a child's hold, like their namesakes in budget_check.h. core_path_hold runs
+/* The next five follow a child's hold, like their namesakes in budget_check.h. core_path_hold runs
  * after its namesake, and core_path_end before. `end` ends the hold; NULL: time does. */
 void core_path_hold(struct core_machine *m, const struct proto_uuid *org_id,
                     const struct core_path *path, int64_t amount, struct core_hold *h);
@@ -48,13 +48,15 @@ void core_path_add(struct core_machine *m, const struct proto_uuid *org_id,
                    const struct core_hold *h, int64_t amount, int64_t growing);
 void core_path_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h);
+void core_path_add_unconfirmed(struct core_machine *m, const struct proto_uuid *org_id,
+                               const struct core_hold *h, int64_t more);
 void core_path_end(struct core_machine *m, const struct proto_uuid *org_id,
                    const struct core_hold *h, int64_t spent, const struct proto_command *end);
 /* Notes that so much more of the path's `spent` was written off. The amount may be negative. */
 void core_path_mark_write_off(struct core_machine *m, const struct proto_uuid *org_id,
                               const struct core_path *path, int64_t amount);
 /* Takes `amount` off the `spent` of the child and its ancestors, if they are still known. That amount
- * includes written_off. */
+ * includes written_off. A negative one is a further charge. */
 void core_path_free(struct core_machine *m, const struct proto_uuid *org_id, uint64_t child,
                     int64_t amount, int64_t written_off);
 /* Counts refused calls of the child that has sent x. */
