@@ -48,6 +48,7 @@ endif()
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 include(Hardening)
 include(Dependencies)
+include(Nng)
 include_directories(${CMAKE_SOURCE_DIR})
 
 if(HOLDFAST_TESTS)

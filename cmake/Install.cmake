@@ -30,6 +30,8 @@ install(CODE "set(shipped ${shipped})
               set(packaging [[${packaging}]])
               include([[${CMAKE_CURRENT_LIST_DIR}/InstallTexts.cmake]])")
 
-# For tools/package: a file of each library whose code is in the programs themselves.
+# For tools/package: a file of each library whose code is in the programs themselves. libnng is
+# from no binary package, so its source tree is named apart.
 list(JOIN HF_LINKED_IN "\n" linked_in)
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/linked-in.txt CONTENT "${linked_in}\n")
+file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/nng-source.txt CONTENT "${HOLDFAST_NNG_SOURCE}\n")

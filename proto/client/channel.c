@@ -4,6 +4,7 @@
 #include "proto/base/check.h"
 #include "proto/client/gossip.h"
 #include "proto/net/dialer.h"
+#include "proto/net/nng_conn.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -273,6 +274,8 @@ bool ledger_channel_connected(const struct ledger_channel *c, unsigned node)
 
 const char *ledger_channel_cause(const struct ledger_channel *c, unsigned node)
 {
+    if (ledger_channel_connected(c, node))
+        return "";
     return net_dialer_cause(c->node[node].dialer);
 }
 
@@ -298,11 +301,6 @@ void ledger_channel_send(struct ledger_channel *c, unsigned slot, unsigned node,
     set_timeout(c, s->until_ms);
     if (conn)
         send_now(c, s, conn);
-}
-
-void ledger_channel_flush(struct ledger_channel *c)
-{
-    net_loop_flush(c->loop);
 }
 
 /* ---- life ---- */
@@ -340,7 +338,8 @@ static int open_node(struct ledger_channel *c, const struct ledger_node *node, c
                                                       .queue_max = QUEUE_MAX,
                                                       .calls = {n, on_open, on_frame, on_closed}},
                                              .address = node->address,
-                                             .server_name = node->server_name};
+                                             .server_name = node->server_name,
+                                             .kind = &net_nng};
     int rv = net_dialer_new(&n->dialer, c->loop, &config, cause);
     if (rv != 0)
         (void)snprintf(error, 256, "node %u: %.200s", (unsigned)node->id, cause);

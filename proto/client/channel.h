@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Private to proto/client: the connections of a ledger client, one to each node, and its requests.
- * A request has a slot, chosen by the owner. The owner's loop thread.
+ * The connections are libnng's. A request has a slot, chosen by the owner. The owner's loop thread.
  *
  * Completion: each ledger_channel_send gives exactly one ledger_arrival, unless
  * ledger_channel_close is called first. Arrivals wait in a list, and the loop calls `work` soon
@@ -55,7 +55,7 @@ bool ledger_channel_informed(const struct ledger_channel *c, unsigned node);
 
 /* node: index in config.nodes, and on. */
 bool ledger_channel_connected(const struct ledger_channel *c, unsigned node);
-/* Why it is not connected; "" if no attempt has ended yet. */
+/* Why it is not connected; "" if it is, or if no attempt has ended yet. */
 const char *ledger_channel_cause(const struct ledger_channel *c, unsigned node);
 /* Ends the connection, and dials again at once. */
 void ledger_channel_redial(struct ledger_channel *c, unsigned node);
@@ -70,7 +70,5 @@ bool ledger_channel_take(struct ledger_channel *c, struct ledger_arrival *out);
 void ledger_channel_wake(struct ledger_channel *c);
 /* The loop calls `work` after this time, if not before; negative: cancels that. */
 void ledger_channel_wake_in(struct ledger_channel *c, int ms);
-/* What was sent leaves now, not at the end of the loop's turn. */
-void ledger_channel_flush(struct ledger_channel *c);
 
 #endif

@@ -40,7 +40,6 @@ static void run(void *ctx)
     uint64_t at_ms = ledger_dispatch(c, now_ms);
     const uint64_t doubt_ms = ledger_doubt_at(c);
     c->running = false;
-    ledger_channel_flush(c->channel); /* the ledger works while the loop serves its other sockets */
     at_ms = doubt_ms < at_ms ? doubt_ms : at_ms;
     at_ms = c->earliest_ms < at_ms ? c->earliest_ms : at_ms;
     ledger_channel_wake_in(c->channel, ms_until(at_ms));

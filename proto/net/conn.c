@@ -22,12 +22,12 @@
 #include <string.h>
 
 enum { HANDSHAKE_READ_BYTES = 16 * 1024 }; /* of a stranger, at a time */
-enum { UNREAD_MAX = NET_READ_BYTES + BR_SSL_BUFSIZE_INPUT, PEER_TEXT = 64, KEEPALIVE_S = 30 };
+enum { UNREAD_MAX = NET_READ_BYTES + BR_SSL_BUFSIZE_INPUT, PEER_TEXT = 64 };
 
 enum state { HANDSHAKE /* or not connected yet */, OPEN, CLOSED };
 
 struct net_conn {
-    struct net_member member;
+    struct net_conn_head head;
     struct net_loop *loop;
     struct net_conn_config config;
     struct net_conn_maker maker;
@@ -63,7 +63,7 @@ static void on_tcp_closed(uv_handle_t *handle)
         c->maker.on_end(c->maker.ctx, c, c->was_open, c->cause);
     if (c->was_open && c->config.calls.on_closed)
         c->config.calls.on_closed(c->config.calls.ctx, c, c->cause);
-    net_loop_leave(l, &c->member);
+    net_loop_leave(l, &c->head.member);
     net_session_free(c->session);
     net_framing_close(&c->in);
     base_buf_close(&c->unread);
@@ -193,11 +193,11 @@ static int send_bytes(struct net_conn *c, uint32_t tag, const void *head, size_t
     net_framing_head(frame_head, len, tag);
     if (encrypt(c, frame_head, sizeof frame_head) && encrypt(c, head, head_len) &&
         encrypt(c, body, body_len))
-        net_loop_flush_later(c->loop, &c->member);
+        net_loop_flush_later(c->loop, &c->head.member);
     return 0;
 }
 
-int net_conn_send(struct net_conn *c, struct net_frame *f)
+static int send_frame(struct net_conn *c, struct net_frame *f)
 {
     int rv = send_bytes(c, f->tag, f->bytes, f->len, NULL, 0);
     if (rv == 0)
@@ -272,7 +272,7 @@ static void become_open(struct net_conn *c)
     net_framing_greeting(greeting, c->config.pattern);
     if (!encrypt(c, greeting, sizeof greeting))
         return;
-    net_loop_flush_later(c->loop, &c->member);
+    net_loop_flush_later(c->loop, &c->head.member);
     if (c->config.calls.on_open)
         c->config.calls.on_open(c->config.calls.ctx, c);
 }
@@ -285,14 +285,11 @@ static void on_alloc(uv_handle_t *handle, size_t hint, uv_buf_t *buf)
                        c->state == HANDSHAKE ? HANDSHAKE_READ_BYTES : NET_READ_BYTES);
 }
 
-/* BearSSL refuses a certificate without sending an alert: its peer sees the connection end. A
- * handshake that the other side gives up on a busy machine looks the same. */
 static const char *read_error(const struct net_conn *c, int error)
 {
     if (c->state == HANDSHAKE)
-        return "closed by the other side in the handshake: it may not accept our certificate, "
-               "or has timed out";
-    return error == UV_EOF ? "closed by the other side" : uv_strerror(error);
+        return NET_CLOSED_IN_HANDSHAKE;
+    return error == UV_EOF ? NET_CLOSED_BY_PEER : uv_strerror(error);
 }
 
 static void start_or_stop_reading(struct net_conn *c);
@@ -338,7 +335,7 @@ static void pump(struct net_conn *c)
             engine_closed(c);
         } else if (can & BR_SSL_SENDREC) {
             if (drain(c))
-                net_loop_flush_later(c->loop, &c->member);
+                net_loop_flush_later(c->loop, &c->head.member);
         } else if (c->state == HANDSHAKE && (can & BR_SSL_SENDAPP)) {
             become_open(c);
         } else if ((can & BR_SSL_RECVAPP) && !c->paused) {
@@ -384,11 +381,11 @@ static void on_sweep(struct net_member *m, uint64_t now_ms)
 {
     struct net_conn *c = conn_of(m);
     if (c->state == OPEN && net_session_revoked(c->session))
-        end(c, "the other side's certificate was revoked");
+        end(c, NET_PEER_REVOKED);
     if (c->since_ms == 0 || c->paused || c->state == CLOSED)
         return;
     if (c->state == HANDSHAKE && now_ms - c->since_ms > NET_HANDSHAKE_LIMIT_MS)
-        end(c, "the handshake took too long");
+        end(c, NET_HANDSHAKE_TOO_LONG);
     else if (c->state == OPEN && now_ms - c->since_ms > NET_FRAME_LIMIT_MS)
         end(c, "a frame took too long to arrive");
 }
@@ -417,6 +414,7 @@ struct net_conn *net_conn_new(struct net_loop *l, const struct net_conn_config *
         free(c);
         return NULL;
     }
+    c->head.kind = &net_own_socket;
     c->loop = l;
     c->config = *config;
     c->maker = maker;
@@ -426,7 +424,7 @@ struct net_conn *net_conn_new(struct net_loop *l, const struct net_conn_config *
     base_buf_init(&c->inflight, 0);
     net_framing_init(&c->in, config->frame_max, config->pattern);
     c->since_ms = uv_now(net_loop_uv(l));
-    net_loop_join(l, &c->member, &calls);
+    net_loop_join(l, &c->head.member, &calls);
     net_loop_hold(l);
     return c;
 }
@@ -449,7 +447,7 @@ static void begin_handshake(struct net_conn *c, struct sockaddr_storage *from)
 {
     name_peer(c, from);
     (void)uv_tcp_nodelay(&c->tcp, 1); /* without these options it still carries frames */
-    (void)uv_tcp_keepalive(&c->tcp, 1, KEEPALIVE_S);
+    (void)uv_tcp_keepalive(&c->tcp, 1, NET_KEEPALIVE_S);
     c->since_ms = uv_now(net_loop_uv(c->loop));
 }
 
@@ -478,12 +476,10 @@ void net_conn_shake(struct net_conn *c)
 
 /* A machine that vanishes closes no connection, and TCP would retransmit to it for 15 minutes. Its
  * node may be back at another address long before, but only a new dial resolves the name again. */
-static void limit_retransmission(struct net_conn *c)
+void net_limit_retransmission(int fd)
 {
     const unsigned limit_ms = NET_ACK_LIMIT_MS;
-    uv_os_fd_t fd;
-    if (uv_fileno((uv_handle_t *)&c->tcp, &fd) == 0)
-        (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
 }
 
 static void on_connected(uv_connect_t *req, int status)
@@ -496,28 +492,58 @@ static void on_connected(uv_connect_t *req, int status)
         end(c, uv_strerror(status));
         return;
     }
-    limit_retransmission(c);
+    uv_os_fd_t fd;
+    if (uv_fileno((uv_handle_t *)&c->tcp, &fd) == 0)
+        net_limit_retransmission(fd);
     begin_handshake(c, &to);
     pump(c);
 }
 
-void net_conn_connect(struct net_conn *c, const struct sockaddr *to)
+static struct net_conn *dial(struct net_loop *l, const struct net_conn_config *config,
+                             const char *server_name, const struct sockaddr *to,
+                             struct net_conn_maker maker)
 {
+    struct net_conn *c = net_conn_new(l, config, server_name, maker);
+    if (!c)
+        return NULL;
     c->connect.data = c;
     int rv = uv_tcp_connect(&c->connect, &c->tcp, to, on_connected);
     if (rv != 0)
         end(c, uv_strerror(rv));
+    return c;
 }
 
-void net_conn_close(struct net_conn *c, const char *cause)
+static bool is_open(const struct net_conn *c)
 {
-    end(c, cause);
+    return c->state == OPEN;
+}
+
+const struct net_conn_kind net_own_socket = {
+    .dial = dial, .is_open = is_open, .send = send_frame, .close = end};
+
+/* ---- connections of either kind ---- */
+
+static const struct net_conn_kind *kind_of(const struct net_conn *c)
+{
+    return ((const struct net_conn_head *)c)->kind;
 }
 
 bool net_conn_is_open(const struct net_conn *c)
 {
-    return c->state == OPEN;
+    return kind_of(c)->is_open(c);
 }
+
+int net_conn_send(struct net_conn *c, struct net_frame *f)
+{
+    return kind_of(c)->send(c, f);
+}
+
+void net_conn_close(struct net_conn *c, const char *cause)
+{
+    kind_of(c)->close(c, cause);
+}
+
+/* ---- the other side ---- */
 
 const char *net_conn_peer(const struct net_conn *c)
 {

@@ -36,6 +36,7 @@ struct net_dialer {
     struct net_member member;
     struct net_loop *loop;
     struct net_conn_config conn_config;
+    const struct net_conn_kind *kind;
     char *server_name;
     struct route route[ROUTES];
     bool closing;
@@ -103,10 +104,8 @@ static void dial(struct route *r, const struct sockaddr *to)
     const struct net_conn_maker maker = {
         .ctx = r, .on_end = on_conn_end, .on_finished = on_finished};
     r->server = net_address_of(to);
-    r->conn = net_conn_new(d->loop, &d->conn_config, d->server_name, maker);
-    if (r->conn)
-        net_conn_connect(r->conn, to);
-    else
+    r->conn = d->kind->dial(d->loop, &d->conn_config, d->server_name, to, maker);
+    if (!r->conn)
         wait_and_retry(r, "out of memory");
 }
 
@@ -308,6 +307,7 @@ int net_dialer_new(struct net_dialer **out, struct net_loop *l,
     }
     d->loop = l;
     d->conn_config = config->conn;
+    d->kind = config->kind ? config->kind : &net_own_socket;
     net_loop_join(l, &d->member, &calls);
     for (struct route *r = d->route; r < d->route + ROUTES; r++) {
         r->dialer = d;

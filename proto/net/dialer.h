@@ -22,6 +22,8 @@ struct net_dialer_config {
     struct net_conn_config conn; /* its calls get every connection that opens */
     const char *address;         /* "host:port"; copied */
     const char *server_name;     /* that the server's certificate must have; copied */
+    /* &net_nng (nng_conn.h), or NULL for our own sockets, which nodes use among themselves. */
+    const struct net_conn_kind *kind;
 };
 
 /* 0, -EINVAL (the address, no name) or -ENOMEM, with the cause in `error`. The dialer is valid

@@ -68,7 +68,7 @@ char *net_loop_read_buffer(struct net_loop *l)
 
 /* ---- the loop's turns ---- */
 
-void net_loop_flush(struct net_loop *l)
+static void flush_all(struct net_loop *l)
 {
     struct net_member *m;
     while ((m = STAILQ_FIRST(&l->to_flush)) != NULL) {
@@ -80,7 +80,7 @@ void net_loop_flush(struct net_loop *l)
 
 static void before_wait(uv_prepare_t *handle)
 {
-    net_loop_flush(handle->data);
+    flush_all(handle->data);
 }
 
 static void on_sweep(uv_timer_t *timer)
@@ -125,7 +125,7 @@ void net_loop_close(struct net_loop *l, void (*closed)(void *ctx), void *ctx)
     struct net_member *m, *next;
     l->closed = closed;
     l->closed_ctx = ctx;
-    net_loop_flush(l); /* sends as much as the sockets take at once */
+    flush_all(l); /* sends as much as the sockets take at once */
     for (m = LIST_FIRST(&l->members); m; m = next) {
         next = LIST_NEXT(m, entry);
         m->calls->close(m);

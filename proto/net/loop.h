@@ -16,8 +16,6 @@ __attribute__((warn_unused_result)) int net_loop_new(struct net_loop **out, uv_l
  * `closed` may be NULL. The loop calls it when the last handle is closed and the net_loop is
  * freed. */
 void net_loop_close(struct net_loop *l, void (*closed)(void *ctx), void *ctx);
-/* Writes what the connections have queued, without waiting for the end of the loop's turn. */
-void net_loop_flush(struct net_loop *l);
 uv_loop_t *net_loop_uv(struct net_loop *l);
 
 #endif

@@ -316,12 +316,19 @@ static void join_fast_clock(int epoll, const char *folder)
     (void)close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
 }
 
+/* Only libuv skips that event. libnng's poller would take its data for a pointer. */
+static bool is_in_libuv(const void *code)
+{
+    Dl_info place;
+    return dladdr(code, &place) != 0 && strstr(place.dli_fname, "libuv") != NULL;
+}
+
 int epoll_create1(int flags)
 {
     REAL(epoll_create1);
     const int epoll = real(flags);
     const char *folder = getenv("HOLDFAST_SHIM_LOOPS");
-    if (epoll >= 0 && folder != NULL)
+    if (epoll >= 0 && folder != NULL && is_in_libuv(__builtin_return_address(0)))
         join_fast_clock(epoll, folder);
     return epoll;
 }

@@ -22,13 +22,13 @@ static bool ask(struct direct *d, struct proto_command *c, struct proto_result *
 {
     char why[DIRECT_WHY] = "";
     const uint64_t from = base_mono_ms();
-    const enum direct_outcome outcome = direct_ask(d, c, TIMEOUT_MS, r, why);
+    const enum ledger_outcome outcome = direct_ask(d, c, TIMEOUT_MS, r, why);
     const uint64_t took = base_mono_ms() - from;
     worst_ms = took > worst_ms ? took : worst_ms;
-    if (outcome == DIRECT_ANSWERED && r->code == PROTO_OK)
+    if (outcome == LEDGER_ANSWERED && r->code == PROTO_OK)
         return true;
     (void)printf("kind %u: %s\n", (unsigned)c->head.kind,
-                 outcome == DIRECT_ANSWERED ? proto_code_name(r->code) : why);
+                 outcome == LEDGER_ANSWERED ? proto_code_name(r->code) : why);
     return false;
 }
 
@@ -69,10 +69,10 @@ int main(int argc, char **argv)
         ledger_conf_read(&ledger, conf, why) != 0)
         return 2;
     proto_key_hash(proto_str_of(text), &key);
-    struct direct *d = direct_open(&ledger);
-    bool good = d != NULL;
+    struct direct d = {.conf = &ledger};
+    bool good = true;
     while (good && goes_on()) {
-        good = spend(d, &key);
+        good = spend(&d, &key);
         cycles += good;
         if (cycles == 1) {
             (void)puts("spending");
@@ -80,5 +80,6 @@ int main(int argc, char **argv)
         }
     }
     (void)printf("cycles %lu, longest wait %llu ms\n", cycles, (unsigned long long)worst_ms);
+    direct_close(&d);
     return good ? 0 : 1;
 }

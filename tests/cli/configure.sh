@@ -26,4 +26,24 @@ configure 0.22.1 3.6.4 0 /libraft.a
 configure 0.15.0 3.6.4 1 "libraft 0.22.1 is required (found: '0.15.0')"
 configure 0.22.2 3.6.4 1 "libraft 0.22.1 is required (found: '0.22.2')"
 configure 0.22.1 4.1.0 1 "mbedTLS 2.28 or 3.x is required (found: '4.1.0')"
+# configure_nng VERSION STATUS TEXT: the same for a source package of libnng.
+configure_nng() {
+    echo "$1" >"$place/nng/debian-version"
+    expect "$2" "$3" cmake -S "$place/with-nng" -B "$place/with-nng/build" \
+        -DHOLDFAST_NNG_SOURCE="$place/nng"
+}
+
+mkdir "$place/nng" "$place/with-nng"
+touch "$place/nng/nng.c"
+echo 'add_library(nng nng.c)' >"$place/nng/CMakeLists.txt"
+cat >"$place/with-nng/CMakeLists.txt" <<CMAKE
+cmake_minimum_required(VERSION 3.25...4.4)
+project(with_nng C)
+include("$1/cmake/Nng.cmake")
+CMAKE
+configure_nng 1.10.1-2 0 'Generating done'
+configure_nng 1.11-1 0 'Generating done'
+for version in 1.5.2-2 1.10.0-1 2.0.0-1; do
+    configure_nng $version 1 "libnng 1.10.1 or a later 1.x is required (found: '$version')"
+done
 finish

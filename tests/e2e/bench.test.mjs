@@ -314,8 +314,8 @@ function cmdline(pid) {
     }
 }
 
-/** Whether it is the load generator, past its set-up: then it has threads. */
-const isLoad = (pid) => cmdline(pid).includes('--reuse') && readdirSync(`/proc/${pid}/task`).length > 1;
+/** Whether it is the load generator, past its set-up: then it has threads besides the six of libnng. */
+const isLoad = (pid) => cmdline(pid).includes('--reuse') && readdirSync(`/proc/${pid}/task`).length > 1 + 6;
 
 test('an_interrupted_benchmark_ends_what_it_started', async (t) => {
     const runner = new Program(bench, ['--only', 'lone', '--runs', '1', '--seconds', '60', '--no-build'], { env });

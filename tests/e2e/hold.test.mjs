@@ -82,7 +82,7 @@ test('F63_a_missing_certificate_is_named_at_once', async (t) => {
     const { status, stderr } = await run(program('holdfast-hold'),
         ['--config', wrong, '--max', '1', '--timeout', '1h', '--', 'true'], { env, check: false });
     assert.equal(status, 125);
-    assert.match(stderr, /node \d: certificates: /);
+    assert.match(stderr, /not started: .*no\.(pem|crt): No such file/);
 });
 
 test('F63_a_job_outlives_the_leader_and_is_charged_once', async (t) => {
@@ -116,7 +116,7 @@ function startEndlessJob(config, apiKey, ...options) {
     return { job, sockets };
 }
 
-test('F107_holdfast_hold_has_one_connection_to_a_node_with_two_addresses', async (t) => {
+test('F107_holdfast_hold_has_no_connection_while_its_job_runs', async (t) => {
     const { key, spent } = await payer();
     const folder = temporary(t);
     for (const name of ['ctl.conf', 'certs']) {
@@ -124,20 +124,20 @@ test('F107_holdfast_hold_has_one_connection_to_a_node_with_two_addresses', async
     }
     writeFileSync(join(folder, 'cluster.conf'), readFileSync(join(cluster.dir, 'cluster.conf'), 'utf8').replaceAll('127.0.0.1', 'localhost'));
     await cluster.ctl('status', '--strict', '--wait', '30');
-    // The job asks node 1, which announces the leader by its IP address.
+    // Each node has two addresses, because it announces itself by its IP address.
     await cluster.ctl('cluster', 'transfer', '--to', '2');
     await cluster.ctl('status', '--strict', '--wait', '30');
     const { job, sockets } = startEndlessJob(join(folder, 'ctl.conf'), key.api_key);
     try {
         await job.waitLine(/running/);
-        await until('one connection each to nodes 1 and 2', () => sockets().length === 2);
+        await until('the connections to end', () => sockets().length === 0);
     } finally {
         await job.end();
     }
     assert.equal(await spent(), nanos('1'));
 });
 
-test('F107_holdfast_hold_has_one_connection_to_a_node_after_an_outage', async (t) => {
+test('F107_holdfast_hold_leaves_no_connection_after_an_outage', async (t) => {
     const single = await Cluster.start(t, { nodes: 1, edges: 0 });
     const key = await (await Tenant.create(single, 'patient', { deposit: '10' })).key('k');
     const node = single.nodes.get(1);
@@ -151,11 +151,21 @@ test('F107_holdfast_hold_has_one_connection_to_a_node_after_an_outage', async (t
         });
         node.signal('SIGCONT');
         await job.waitLine(/running/);
-        await until('one connection to remain', () => sockets().length === 1);
+        await until('the connections to end', () => sockets().length === 0);
     } finally {
         node.signal('SIGCONT');
         await job.end();
     }
+});
+
+test('F63_a_job_is_charged_although_its_certificate_has_gone', async (t) => {
+    const { env, spent } = await payer();
+    const folder = temporary(t);
+    for (const name of ['ctl.conf', 'cluster.conf', 'certs']) {
+        cpSync(join(cluster.dir, name), join(folder, name), { recursive: true });
+    }
+    await run(program('holdfast-hold'), ['--config', folder, '--max', '1', '--', 'rm', '-r', join(folder, 'certs')], { env });
+    assert.equal(await spent(), nanos('1'));
 });
 
 test('F63_the_client_of_the_documentation_works', async (t) => {

@@ -127,6 +127,9 @@ test('F65_one_command_makes_the_packages', async (t) => {
         assert.ok(existsSync(join(files, 'usr/lib/holdfast/b675346/bin/holdfast-machine')));
         assert.deepEqual(depends.filter((name) => /raft/.test(name)), []);
         assert.match(text(files, 'usr/share/doc/holdfast/licenses/libraft-dev.txt'), /LGPL/);
+        assert.deepEqual(depends.filter((name) => /nng/.test(name)), []);
+        assert.match(text(files, 'usr/share/doc/holdfast/licenses/libnng.txt'), /MIT License/);
+        assert.match(text(files, 'usr/share/doc/holdfast/licenses/SOURCES.txt'), /apt-get source nng=1\./);
         if (deb.includes('+deb12')) {
             assert.deepEqual(depends.filter((name) => /llhttp|yyjson/.test(name)), []);
             assert.match((await run('dpkg-deb', ['-f', join(out, deb), 'Depends'])).stdout, /libssl3 \(>= 3\.0\.14\)/);

@@ -72,6 +72,7 @@ brief_chaos() {
 
 set_asan_options() {
     export ASAN_OPTIONS=verify_asan_link_order=0:allocator_may_return_null=1:strict_string_checks=1:detect_stack_use_after_return=1:check_initialization_order=1
+    export LSAN_OPTIONS=suppressions=$root/tests/lsan.supp:print_suppressions=0
     export UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1
 }
 
@@ -131,12 +132,13 @@ stage_tsan() {
     build_tsan || return
     run_ctest tsan tsan -L threaded
     brief_chaos tsan
+    run_sanitized tsan tests/chaos/client.test.mjs
 }
 
 # Left out are tests that valgrind cannot run: LMDB's map of 4 TiB does not fit, forked children end
 # with the memory of their parent, and some tests have deadlines in real time.
 memcheck='valgrind;-q;--error-exitcode=99;--leak-check=full;--errors-for-leak-kinds=definite'
-not_under_memcheck='^unit\.(data_dir|dead_reader|seed|backup|log_store|net_service|ledger_client|exchange|exchange_bad_provider|exchange_connections|state_sweep)$'
+not_under_memcheck='^unit\.(data_dir|dead_reader|seed|backup|log_store|net_service|nng_conn|ledger_client|exchange|exchange_bad_provider|exchange_connections|state_sweep)$'
 
 stage_valgrind() {
     local sim programs=valgrind

@@ -23,6 +23,8 @@ static inline uint16_t free_port(void)
                                 .sin_port = htons((uint16_t)port),
                                 .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
         const int fd = socket(AF_INET, SOCK_STREAM, 0);
+        if (fd < 0)
+            abort();
         const int rv = bind(fd, (struct sockaddr *)&a, sizeof a);
         (void)close(fd);
         if (rv == 0)

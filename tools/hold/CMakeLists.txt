@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 add_library(holdfast_direct STATIC direct.c)
-target_link_libraries(holdfast_direct PUBLIC holdfast_client hf::nng)
+target_link_libraries(holdfast_direct PUBLIC holdfast_client)
 
 add_library(holdfast_job STATIC job.c)
 target_link_libraries(holdfast_job PUBLIC holdfast_args)

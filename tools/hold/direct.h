@@ -1,34 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A direct client of the ledger, built on libnng: it asks one command at a time and waits for the
- * answer. One thread.
- *
- * Rules for a client on libnng, which this one follows:
- *   - every send and every receive has a time-out;
- *   - after a time-out a new socket is opened, because in libnng 1.5 the old one's dialer may never
- *     connect again. A detached thread closes the old one, because that may wait for ever;
- *   - a command is sent again with the same id: the ledger executes an id once.
+ * The ledger client (proto/client/client.h) for a program that asks one command at a time, and waits
+ * for the answer. One thread.
  */
 #ifndef HOLDFAST_TOOLS_HOLD_DIRECT_H
 #define HOLDFAST_TOOLS_HOLD_DIRECT_H
 
 #include "proto/client/cluster_conf.h"
 
-enum { DIRECT_WHY = 256 };
+enum { DIRECT_WHY = LEDGER_DETAIL_MAX };
 
-enum direct_outcome {
-    DIRECT_ANSWERED, /* the ledger has decided: the result says how */
-    DIRECT_UNKNOWN,  /* no answer in time: the ledger may have the command */
-    DIRECT_REFUSED   /* a node refused the request: it never reached the ledger */
+/* Set `conf`, which must outlive the client, and zero the rest. */
+struct direct {
+    const struct ledger_conf *conf;
+    struct net_keyring *keyring;  /* from the last time that the files could be read */
+    struct ledger_client *client; /* NULL: disconnected */
 };
 
-struct direct;
+void direct_close(struct direct *d);
 
-/* NULL: no memory. conf must outlive the client. There is no close: see above. */
-struct direct *direct_open(struct ledger_conf *conf);
-
-/* Completes the head: an id, unless it has one. *result is valid until the next call. why: the
- * cause, if there is no answer. */
-enum direct_outcome direct_ask(struct direct *d, struct proto_command *command, unsigned timeout_ms,
+/* Gives the command an id, unless it has one. The strings in *result are not valid. why: the cause,
+ * if there is no answer. */
+enum ledger_outcome direct_ask(struct direct *d, struct proto_command *command, unsigned timeout_ms,
                                struct proto_result *result, char why[DIRECT_WHY]);
+/* Frees the connections, of which a node has a limited number. The next command connects again,
+ * with a certificate that may have been renewed. */
+void direct_disconnect(struct direct *d);
 
 #endif

@@ -34,7 +34,7 @@ static const int64_t ttl_us = 600 * INT64_C(1000000); /* how long the hold outli
 
 struct hold {
     struct ctl_conf conf;
-    struct direct *ledger;
+    struct direct ledger;
     struct proto_hash key; /* SHA-256 of the API key */
     struct proto_uuid id, org;
     struct proto_hash token;
@@ -66,11 +66,11 @@ static bool reserve(struct hold *h)
         (struct proto_reserve){.token = h->token,
                                .ttl_us = ttl_us,
                                .candidates = {.n = 1, .e = {{.amount = h->max_nanos}}}};
-    enum direct_outcome outcome = direct_ask(h->ledger, &c, h->timeout_ms, &r, why);
+    enum ledger_outcome outcome = direct_ask(&h->ledger, &c, h->timeout_ms, &r, why);
     h->id = c.head.id;
-    if (outcome != DIRECT_ANSWERED) {
+    if (outcome != LEDGER_ANSWERED) {
         warnx("no money is held, and the command is not started: %s", why);
-        if (outcome == DIRECT_UNKNOWN)
+        if (outcome == LEDGER_UNKNOWN)
             say_how_to_end(h, "0");
         return false;
     }
@@ -96,11 +96,12 @@ static void extend(void *ctx)
         .body.extend = {.hold = h->id, .token = h->token, .ttl_us = ttl_us, .whole = true}};
     struct proto_result r;
     char why[DIRECT_WHY];
-    if (direct_ask(h->ledger, &c, EXTEND_TRY_MS, &r, why) != DIRECT_ANSWERED)
+    if (direct_ask(&h->ledger, &c, EXTEND_TRY_MS, &r, why) != LEDGER_ANSWERED)
         warnx("the hold is not extended yet: %s", why);
     else if (r.code != PROTO_OK)
         warnx("the hold is not extended: %s (%s)", proto_code_text(r.code),
               proto_code_name(r.code));
+    direct_disconnect(&h->ledger);
 }
 
 /* The command was never started. */
@@ -110,7 +111,7 @@ static void release(struct hold *h)
                               .body.release = {.hold = h->id, .token = h->token}};
     struct proto_result r;
     char why[DIRECT_WHY];
-    if (direct_ask(h->ledger, &c, h->settle_ms, &r, why) != DIRECT_ANSWERED) {
+    if (direct_ask(&h->ledger, &c, h->settle_ms, &r, why) != LEDGER_ANSWERED) {
         warnx("the hold is not released: %s", why);
         say_how_to_end(h, "0");
     }
@@ -124,7 +125,7 @@ static void settle(struct hold *h, int64_t cost)
             .hold = h->id, .token = h->token, .source = PROTO_COST_PROVIDER, .cost = cost}};
     struct proto_result r;
     char why[DIRECT_WHY];
-    if (direct_ask(h->ledger, &c, h->settle_ms, &r, why) != DIRECT_ANSWERED) {
+    if (direct_ask(&h->ledger, &c, h->settle_ms, &r, why) != LEDGER_ANSWERED) {
         warnx("the ledger does not know what the command cost: %s", why);
         say_how_to_end(h, proto_dollars(cost).text);
     } else if (r.code != PROTO_OK || r.shape != PROTO_SHAPE_settled) {
@@ -193,6 +194,7 @@ static int run_job(struct hold *h)
 {
     if (!make_cost_file(h) || !reserve(h))
         return JOB_NOT_STARTED;
+    direct_disconnect(&h->ledger);
     int error = job_start(h->command, STDOUT_FILENO, NULL, NULL);
     if (error != 0) {
         release(h);
@@ -242,11 +244,9 @@ static int hold_and_run(void *command, const struct args *a)
     h->quiet = args_given(a, "quiet");
     int status = JOB_NOT_STARTED;
     if (read_key(h, a) && read_config(h, a)) {
-        h->ledger = direct_open(&h->conf.ledger);
-        if (h->ledger)
-            status = run_job(h);
-        else
-            warnx("out of memory");
+        h->ledger.conf = &h->conf.ledger;
+        status = run_job(h);
+        direct_close(&h->ledger);
     }
     if (h->cost_file[0])
         (void)unlink(h->cost_file);

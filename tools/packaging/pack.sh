@@ -23,6 +23,8 @@ pack_begin() {
     read -r _ version commit <<<"$said"
     arch=${HOLDFAST_CROSS:-$(dpkg --print-architecture)}
     mapfile -t linked_in <"$1/linked-in.txt"
+    nng_source=$(cat "$1/nng-source.txt")
+    nng_version=$(cat "$nng_source/debian-version")
     : "${SOURCE_DATE_EPOCH:=$(git --git-dir "$root/.git" log -1 --format=%ct 2>/dev/null || date +%s)}"
     export SOURCE_DATE_EPOCH
 }
@@ -121,9 +123,11 @@ put_licences() { # put_licences PREFIX PACKAGE...
             die "/usr/share/doc/${package%:*}/copyright is missing: install $package again"
         install -m 0644 "/usr/share/doc/${package%:*}/copyright" "$dir/${package%:*}.txt"
     done
+    install -m 0644 "$nng_source/LICENSE.txt" "$dir/libnng.txt"
     {
         cat "$root/tools/packaging/debian/sources.txt"
         dpkg-query -W -f='${Package;-24} apt-get source ${source:Package}=${source:Version}\n' "$@"
+        printf '%-24s apt-get source nng=%s\n' libnng "$nng_version"
     } >"$dir/SOURCES.txt"
 }
 
@@ -179,7 +183,7 @@ Architecture: $arch
 Maintainer: ${maintainer% <>}
 Installed-Size: $(du -sk --apparent-size "$dir/usr" | cut -f 1)
 Depends: $depends, ca-certificates, tzdata, passwd
-Built-Using: ${using//$'\n'/, }
+Built-Using: ${using//$'\n'/, }, nng (= $nng_version)
 CONTROL
     (cd "$dir" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
     chmod -R u=rwX,go=rX "$dir"

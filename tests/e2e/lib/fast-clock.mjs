@@ -67,10 +67,13 @@ export class FastClock {
             try {
                 all.push(switchesOf(pid));
             } catch (error) {
-                if (error.path !== `/proc/${pid}/task`) {
+                if (error.path === `/proc/${pid}/task`) {
+                    rmSync(join(this.#folder, pid)); // The process has ended.
+                } else if (['ENOENT', 'ESRCH'].includes(error.code)) {
+                    all.push(null); // A thread has just ended, such as one that dialled a node.
+                } else {
                     throw error;
                 }
-                rmSync(join(this.#folder, pid)); // The process has ended.
             }
         }
         return all.includes(null) ? null : JSON.stringify(all);
