@@ -30,7 +30,7 @@ static bool is_described(const struct ledger_client *c, unsigned i)
     return false;
 }
 
-/* For when no attempt was made because there is no connection. */
+/* For when there is no connection, or no attempt has failed yet. */
 static void describe_unreachable(const struct ledger_client *c, char *out, size_t cap)
 {
     size_t n = (size_t)snprintf(out, cap, "no ledger node can be reached:");
@@ -44,13 +44,22 @@ static void describe_unreachable(const struct ledger_client *c, char *out, size_
     }
 }
 
+static bool is_any_connected(const struct ledger_client *c)
+{
+    for (unsigned i = 0; i < c->n_nodes; i++)
+        if (ledger_channel_connected(c->channel, i))
+            return true;
+    return false;
+}
+
+/* Without a connection no attempt is made, so the cause of the last one may be long past. */
 static void describe(const struct ledger_client *c, const struct ledger_item *item, char *out,
                      size_t cap)
 {
     if (item->kind == LEDGER_STATUS && !ledger_channel_connected(c->channel, item->node)) {
         const char *cause = ledger_channel_cause(c->channel, item->node);
         (void)snprintf(out, cap, "no connection: %s", cause[0] ? cause : "it does not answer");
-    } else if (c->cause[0]) {
+    } else if (c->cause[0] && is_any_connected(c)) {
         (void)snprintf(out, cap, "%s", c->cause);
     } else {
         describe_unreachable(c, out, cap);

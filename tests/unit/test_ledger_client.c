@@ -433,6 +433,43 @@ static void F6_a_cluster_without_leader_is_unavailable(void **state)
     world_free(w);
 }
 
+static void F120_a_cluster_that_has_gone_is_not_described_by_its_last_reply(void **state)
+{
+    (void)state;
+    const struct step none = {PROTO_REPLY_not_leader, 0};
+    struct world *w = world_new(&none, 1, &none, 1);
+    struct outcome o;
+    unsigned waited_ms = 0;
+    submit_until_known(w, &o, 300);
+    for (unsigned i = 0; i < NODES; i++) {
+        node_stop(&w->node[i]);
+        while (strcmp(ledger_channel_cause(w->client->channel, i), "connection refused") != 0)
+            turn(w, &waited_ms);
+    }
+    submit_until_known(w, &o, 10);
+    assert_string_equal(o.detail, "no ledger node can be reached: node 1, 2: connection refused");
+    for (unsigned i = 0; i < NODES; i++)
+        node_start(&w->node[i]);
+    world_free(w);
+}
+
+static void F120_a_failure_is_forgotten_once_a_command_is_answered(void **state)
+{
+    (void)state;
+    const struct step steps[] = {{PROTO_REPLY_not_leader, 0}, {PROTO_REPLY_done, 1}, {SILENT, 0}};
+    configured = 1;
+    struct world *w = world_new(steps, 3, steps, 3);
+    struct outcome o;
+    submit(w, &o, WAIT_MS, false);
+    assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
+    assert_int_equal(o.outcome, LEDGER_ANSWERED);
+    submit(w, &o, 50, false);
+    assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
+    world_free(w);
+    configured = NODES;
+    assert_non_null(strstr(o.detail, "node 1: it does not answer"));
+}
+
 static void F43_busy_is_asked_again_at_the_same_node(void **state)
 {
     (void)state;
@@ -676,6 +713,8 @@ int main(void)
         cmocka_unit_test(F6_unknown_outcome_is_retried_with_the_same_id),
         cmocka_unit_test(F6_silence_until_the_deadline_is_unknown_not_refused),
         cmocka_unit_test(F6_a_cluster_without_leader_is_unavailable),
+        cmocka_unit_test(F120_a_cluster_that_has_gone_is_not_described_by_its_last_reply),
+        cmocka_unit_test(F120_a_failure_is_forgotten_once_a_command_is_answered),
         cmocka_unit_test(F43_busy_is_asked_again_at_the_same_node),
         cmocka_unit_test(F43_busy_without_a_time_is_asked_again_after_a_pause),
         cmocka_unit_test(F43_the_other_node_answers_when_one_is_gone),
