@@ -7,6 +7,10 @@
  * after each piece of streamed reasoning, and in any long pause. Streamed reasoning may be only a
  * summary, so it counts by that time or by its bytes, whichever is more.
  *
+ * On a new route, holds assume that a cheap model is faster than estimates do. So a cancelled call
+ * does not pay for that guess. Only a stream that the edge cuts does, or else its money would be
+ * spent twice.
+ *
  * The time before a stream's head is always held, because a relay may keep the head back while the
  * model thinks. edge/money/answer.h says when it is charged.
  */
@@ -28,6 +32,7 @@ enum {
 struct edge_output {
     const struct edge_profile *profile;
     int64_t route_pace; /* edge_profile_pace when the request was sent */
+    int64_t top_pace;   /* edge_profile_top_pace at that time */
     /* The provider sends its head before it generates, unless a relay keeps it back. */
     bool awaits_head;
     uint64_t head_ms; /* That head came then. 0: the provider may have worked since sent_ms. */
@@ -45,9 +50,11 @@ struct edge_output {
     bool thinks;                             /* The latest text was reasoning. */
     int64_t texts;                           /* events with text */
     uint64_t window_ms;                      /* start of the window, and the text before it */
-    int64_t window_bytes, window_plain, window_words, window_thought;
+    int64_t window_bytes, window_plain, window_words, window_odd, window_thought;
     int64_t pace;         /* The highest of all windows without reasoning. 0: none is full. */
     int64_t thought_pace; /* The same of the windows with reasoning. */
+    /* Like `pace`, but by edge_profile_tokens_written, and only of windows without a pause. */
+    int64_t writing_pace;
 };
 
 void edge_output_begin(struct edge_output *o, const struct edge_profile *profile,
@@ -66,14 +73,16 @@ static inline int64_t edge_output_least(int64_t text_bytes, int64_t plain_bytes,
     return text_bytes - plain_bytes + words;
 }
 
-/* Returns the tokens that the time before an awaited head allows. The next three include them. */
+/* Returns the tokens that the time before an awaited head allows. The next four include them. */
 int64_t edge_output_before_head(const struct edge_output *o, uint64_t now_ms);
-/* Tokens made by now. */
+/* Tokens made by now, which the hold must cover. */
 int64_t edge_output_tokens(const struct edge_output *o, uint64_t now_ms);
 /* The same without a margin: what the provider is likely to bill. */
 int64_t edge_output_likely(const struct edge_output *o, uint64_t now_ms);
 /* The most tokens that it can have made when the provider notices that its caller has left. */
 int64_t edge_output_at_most(const struct edge_output *o, uint64_t now_ms);
+/* The same for a stream that the edge has cut. */
+int64_t edge_output_when_cut(const struct edge_output *o, uint64_t now_ms);
 /* The most tokens that a whole answer has beside its text; 0 where a route has always shown all. */
 int64_t edge_output_beside_text(const struct edge_output *o, uint64_t now_ms);
 /* Tokens a second: the highest pace of this answer; the route's while that is not known. */

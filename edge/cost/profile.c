@@ -15,6 +15,7 @@ enum {
     LENGTHS_KEPT = 4096,  /* answers that count for the usual length; then all classes are halved */
     PACE_LEAST_MS = 1000, /* a shorter time says little about the pace */
     PERCENT_MAX = 10000,
+    PROSE_PER_1000_BYTES = 300, /* Tokens of English words. Most tokenizers need fewer. */
 };
 
 static bool known(const struct edge_profile *p)
@@ -279,12 +280,18 @@ static int64_t believed_pace(const struct edge_org_pace *paces, uint64_t org)
 }
 
 /* A speed that calls ask for never becomes known, because a provider need not grant it. */
+static uint32_t timed_answers(const struct edge_profile *p, struct edge_whose whose)
+{
+    if (whose.speed != EDGE_SPEED_STANDARD)
+        return 0;
+    const enum edge_speed likely = likely_speed(p, whose);
+    return p->most.timed[likely] + p->before.timed[likely];
+}
+
 int64_t edge_profile_pace(const struct edge_profile *p, struct edge_whose whose)
 {
     const enum edge_speed likely = likely_speed(p, whose);
-    const bool is_known = whose.speed == EDGE_SPEED_STANDARD &&
-                          p->most.timed[likely] + p->before.timed[likely] >= PROFILE_REPORTS;
-    int64_t pace = is_known ? 1 : PROFILE_PACE_ASSUMED;
+    int64_t pace = timed_answers(p, whose) >= PROFILE_REPORTS ? 1 : PROFILE_PACE_ASSUMED;
     for (unsigned speed = EDGE_SPEED_STANDARD; speed <= likely; speed++) {
         const int64_t now = believed_pace(p->most.paces[speed], whose.org);
         const int64_t before = believed_pace(p->before.paces[speed], whose.org);
@@ -293,9 +300,46 @@ int64_t edge_profile_pace(const struct edge_profile *p, struct edge_whose whose)
     return pace;
 }
 
+/* Returns the pace of any org's fastest answer, confirmed or not. */
+static int64_t fastest_seen(const struct edge_profile *p, enum edge_speed likely)
+{
+    int64_t pace = 0;
+    for (unsigned speed = EDGE_SPEED_STANDARD; speed <= likely; speed++)
+        for (unsigned i = 0; i < PROFILE_ORGS; i++)
+            pace =
+                MAX(pace, MAX(p->most.paces[speed][i].highest, p->before.paces[speed][i].highest));
+    return pace;
+}
+
+/* Many cheap models are slow. A few answers show that, long before the route is known. */
+int64_t edge_profile_top_pace(const struct edge_profile *p, struct edge_whose whose)
+{
+    const int64_t pace = edge_profile_pace(p, whose);
+    const uint32_t timed = timed_answers(p, whose);
+    if (whose.token_nanos <= 0 || timed >= PROFILE_REPORTS)
+        return pace;
+    int64_t assumed = MIN(PROFILE_RATE_NANOS / whose.token_nanos, PROFILE_PACE_CHEAP);
+    if (timed >= PROFILE_REPORTS_FEW) {
+        const int64_t fastest = fastest_seen(p, likely_speed(p, whose));
+        assumed = MIN(assumed, fastest);
+    }
+    return MAX(pace, assumed);
+}
+
+int64_t edge_profile_tokens_written(const struct edge_profile *p, int64_t text_bytes,
+                                    int64_t plain_bytes)
+{
+    int64_t ratio = MAX(p->most.per_1000_bytes, p->before.per_1000_bytes) * 5 / 4;
+    if (!known(p))
+        ratio = MAX(ratio, PROSE_PER_1000_BYTES);
+    return tokens_of(text_bytes, plain_bytes, ratio, 0);
+}
+
 int64_t edge_profile_unseen(const struct edge_profile *p, uint64_t ms, int64_t text_pace)
 {
-    int64_t most = MAX(p->most.unseen_percent, p->before.unseen_percent);
-    int64_t percent = known(p) ? MAX(most, 100) * 5 / 4 : 0;
+    const int64_t most = MAX(p->most.unseen_percent, p->before.unseen_percent);
+    const int64_t percent = MAX(most, 100) * 5 / 4;
+    if (text_pace > 0 && !known(p))
+        text_pace = MAX(text_pace, PROFILE_PACE_SLOWEST);
     return (int64_t)ms * text_pace / 1000 * percent / 100;
 }

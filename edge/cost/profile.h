@@ -14,6 +14,11 @@ enum {
     PROFILE_REPORTS = 50,       /* after so many long ones the route is known, */
     PROFILE_REPORTS_FEW = 10,   /* ... and after so many the tokens of its text, roughly */
     PROFILE_PACE_ASSUMED = 150, /* tokens a second, until then; more if it has shown more */
+    /* Fast models are cheap. So holds assume that a new model writes for so many nano-dollars a
+     * second, if that is more than PROFILE_PACE_ASSUMED, but at most PROFILE_PACE_CHEAP tokens. */
+    PROFILE_RATE_NANOS = 3000000,
+    PROFILE_PACE_CHEAP = 400,
+    PROFILE_PACE_SLOWEST = 50, /* A slower text does not show that a new model thinks as slowly. */
     PROFILE_USUAL_ASSUMED = 1024,
     PROFILE_SPAN = 1000,   /* reports; figures are the highest of the last one or two spans */
     PROFILE_MARKS = 16,    /* tokens of an answer that may have no text: roles, its end, tools */
@@ -36,6 +41,7 @@ struct edge_whose {
     uint64_t org;
     uint64_t caller;       /* As edge_request.caller. */
     enum edge_speed speed; /* The speed tier that the request names. */
+    int64_t token_nanos;   /* The price of one token of output. 0: there is none. */
 };
 
 /* A provider has given this caller a higher speed than it had asked for. */
@@ -119,8 +125,14 @@ bool edge_profile_knows_text(const struct edge_profile *p);
 /* Tokens a second. A pace above the assumed one needs two answers of this org, or of two orgs.
  * Answers that came within a second do not count. */
 int64_t edge_profile_pace(const struct edge_profile *p, struct edge_whose whose);
-/* The most tokens that it makes unseen in that time, if its text comes at that pace: it thinks at
- * least as fast as it writes. 0: not known. */
+/* The pace that holds must keep ahead of. It is higher only for a new model whose output costs less
+ * than about $20 a million. */
+int64_t edge_profile_top_pace(const struct edge_profile *p, struct edge_whose whose);
+/* Tokens of a text, for measuring how fast the model writes. A new route's margin is left out. */
+int64_t edge_profile_tokens_written(const struct edge_profile *p, int64_t text_bytes,
+                                    int64_t plain_bytes);
+/* The most tokens that it makes unseen in that time, if it writes its text at that pace: it thinks
+ * at least as fast as it writes. 0: the text has shown no pace. */
 int64_t edge_profile_unseen(const struct edge_profile *p, uint64_t ms, int64_t text_pace);
 /* 95 of 100 answers have no more tokens of output. */
 int64_t edge_profile_usual(const struct edge_profile *p);

@@ -105,6 +105,7 @@ void edge_tier_name(struct edge_tier *tier, yyjson_val *value)
     if (!edge_json_given(value) || yyjson_equals_str(value, ""))
         return;
     *tier = (struct edge_tier){.named = true};
+    tier->is_auto = yyjson_equals_str(value, "auto") || yyjson_equals_str(value, "unspecified");
     for (size_t i = 0; i < sizeof known / sizeof *known; i++)
         if (yyjson_equals_str(value, known[i].name)) {
             tier->class = known[i].class;

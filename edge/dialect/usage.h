@@ -47,6 +47,7 @@ struct edge_fallback {
 /* The service tier that a request or an answer names. */
 struct edge_tier {
     bool named;
+    bool is_auto;     /* The name leaves the choice to the provider. */
     uint8_t class;    /* enum proto_class */
     char unknown[32]; /* a name that has no class, fit for a log; "": it has one */
 };

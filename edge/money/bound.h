@@ -63,6 +63,7 @@ struct edge_bound {
     int64_t allowed_output;
     /* Money is held for this many output tokens of each answer. */
     int64_t most_output;
+    int64_t token_nanos; /* The standard price of one token of output. 0: there is none. */
     /* The request's thinking budget in tokens, or 0. A client's bound is not lowered that far. */
     int64_t thinking_budget;
     /* The input costs so much less than is held if the provider reads the billed prefix from its

@@ -78,7 +78,13 @@ static inline const struct edge_profile *edge_try_profile(const struct edge_try 
 
 static inline struct edge_whose edge_try_whose(const struct edge_try *t)
 {
-    return (struct edge_whose){t->org, t->caller, edge_speed_asked(t->call)};
+    return (struct edge_whose){t->org, t->caller, edge_speed_asked(t->call), t->bound->token_nanos};
+}
+
+/* Returns the tokens a second that the call's hold must keep ahead of. */
+static inline int64_t edge_try_top_pace(const struct edge_try *t)
+{
+    return edge_profile_top_pace(edge_try_profile(t), edge_try_whose(t));
 }
 
 /* Returns whether the provider is taken to bill the whole answer, whoever still listens. */

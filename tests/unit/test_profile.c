@@ -214,6 +214,63 @@ static void F61_time_without_text_counts_on_a_route_that_never_hid_any(void **st
     assert_in_range(edge_output_tokens(&o, 41000), 4000, 4600);
 }
 
+/* English has four bytes a token, and its text takes ten seconds. */
+static void write_prose(struct edge_output *o, int64_t pace, uint64_t from_ms)
+{
+    const int64_t before = o->text_bytes;
+    for (int64_t s = 0; s <= 10; s++) {
+        const int64_t bytes = before + 4 * pace * (s + 1);
+        edge_output_text(o, bytes, bytes, from_ms + 1000 * (uint64_t)s);
+    }
+}
+
+static void a_new_route_corrects_its_thinking_by_the_text_that_follows(void **state)
+{
+    (void)state;
+    static const struct {
+        int64_t text_pace, thinking_pace;
+    } rows[] = {{60, 91}, {5, 62}, {300, PROFILE_PACE_ASSUMED}};
+    const struct edge_profile p = {.hides = true};
+    struct edge_output o;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        edge_output_begin(&o, &p, anybody, 1000);
+        assert_int_equal(edge_output_tokens(&o, 31000), 30 * PROFILE_PACE_ASSUMED);
+        write_prose(&o, rows[i].text_pace, 31000);
+        assert_int_equal(edge_output_beside_text(&o, 41000) / 30, rows[i].thinking_pace);
+    }
+}
+
+static void a_few_words_around_a_pause_show_no_pace(void **state)
+{
+    (void)state;
+    struct edge_profile p = {0};
+    struct edge_output o;
+    learn(&p, PROFILE_REPORTS, usual);
+    edge_output_begin(&o, &p, anybody, 1000);
+    edge_output_text(&o, 40, 40, 1000);
+    edge_output_text(&o, 80, 80, 31000);
+    assert_in_range(edge_output_tokens(&o, 31000), 3000, 3100);
+}
+
+static void only_holds_and_cuts_assume_that_a_cheap_model_is_fast(void **state)
+{
+    (void)state;
+    const struct edge_whose expensive = {.token_nanos = 40000}, cheap = {.token_nanos = 10000},
+                            cheapest = {.token_nanos = 100};
+    struct edge_profile p = {0};
+    struct edge_output o;
+    assert_int_equal(edge_profile_top_pace(&p, expensive), PROFILE_PACE_ASSUMED);
+    assert_int_equal(edge_profile_top_pace(&p, cheapest), PROFILE_PACE_CHEAP);
+    edge_output_begin(&o, &p, cheap, 1000);
+    assert_int_equal(edge_output_tokens(&o, 11000), 10 * 300);
+    assert_int_equal(edge_output_when_cut(&o, 11000), 12 * 300);
+    assert_int_equal(edge_output_at_most(&o, 11000), 12 * PROFILE_PACE_ASSUMED);
+    learn(&p, PROFILE_REPORTS_FEW, usual);
+    assert_int_equal(edge_profile_top_pace(&p, cheapest), PROFILE_PACE_ASSUMED);
+    learn(&p, PROFILE_REPORTS, usual);
+    assert_int_equal(edge_profile_top_pace(&p, cheapest), 100);
+}
+
 /* 17 tokens that came at once say nothing of a long text. */
 static void F61_short_answers_teach_no_ratio_and_no_pace(void **state)
 {
@@ -444,6 +501,9 @@ int main(void)
         cmocka_unit_test(F61_unseen_output_is_as_fast_as_the_text_that_follows),
         cmocka_unit_test(F95_text_that_came_at_once_shows_no_pace),
         cmocka_unit_test(F61_time_without_text_counts_on_a_route_that_never_hid_any),
+        cmocka_unit_test(a_new_route_corrects_its_thinking_by_the_text_that_follows),
+        cmocka_unit_test(a_few_words_around_a_pause_show_no_pace),
+        cmocka_unit_test(only_holds_and_cuts_assume_that_a_cheap_model_is_fast),
         cmocka_unit_test(F61_short_answers_teach_no_ratio_and_no_pace),
         cmocka_unit_test(F61_only_letters_share_a_token),
         cmocka_unit_test(F61_unusual_letters_are_not_charged_like_the_prose_of_their_route),
