@@ -124,7 +124,8 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
     edge_hold_begin(&t, &sizing, *found);
     call->amends = exchange_amends(x);
     const struct edge_recalled recalled = {
-        .strict_limit = edge_hold_may_raise(&t) && exchange_knows_strict_limit(x->ctx, &x->request),
+        .strict_limit =
+            edge_limit_may_raise(&t) && exchange_knows_strict_limit(x->ctx, &x->request),
         .needs_bounds = exchange_knows_need_of_bounds(x->ctx, &x->request)};
     edge_hold_output(&t, &sizing, *found, recalled);
     x->estimate.raised |= x->money.bound.default_output > 0;

@@ -181,7 +181,7 @@ static inline size_t exchange_call_bytes(const struct edge_exchange *x)
 static inline bool exchange_may_queue(const struct edge_exchange *x)
 {
     const struct edge_try t = exchange_try(x);
-    return !edge_context_hurries(x->ctx) && edge_remedy_patience_ms(&t, x->wait.before) > 0;
+    return !edge_context_hurries(x->ctx) && edge_remedy_patience_ms(&t, x->wait.before_ms) > 0;
 }
 
 /* Forgets a refusal, because the call will ask again. */

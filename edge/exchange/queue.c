@@ -82,31 +82,21 @@ bool exchange_queue(struct edge_exchange *x, const struct proto_result *r)
     return true;
 }
 
-/* Sets the end of the wait, and returns whether that is in the future. */
-static bool set_deadline(struct edge_exchange *x)
-{
-    const struct edge_try t = exchange_try(x);
-    const uint64_t rest_ms = edge_remedy_patience_ms(&t, exchange_waited(&x->wait, t.now_ms));
-    x->until_ms = t.now_ms + rest_ms;
-    return rest_ms > 0;
-}
-
 /* The call keeps only the client's body, and the refusal that it gets if its time runs out. */
 enum exchange_state exchange_wait(struct edge_exchange *x)
 {
+    const struct edge_try t = exchange_try(x);
     edge_note_drop(x->reserve.note);
     x->reserve.note = NULL;
     exchange_drop_body(x);
     exchange_count_room(x);
-    (void)set_deadline(x);
+    x->until_ms = t.now_ms + edge_remedy_patience_ms(&t, exchange_waited_ms(&x->wait, t.now_ms));
     return EX_WAIT;
 }
 
 /* Rules, prices and bills may have changed, so a call that asks again is checked and sized again. */
 enum exchange_state exchange_end_queueing(struct edge_exchange *x, enum edge_event_kind why)
 {
-    if (why == EDGE_ON_time && set_deadline(x)) /* A hold has ended meanwhile. */
-        return EX_WAIT;
     if (why != EDGE_ON_turn) /* A call keeps its place while it asks. */
         exchange_leave_queue(&x->wait, x->ctx);
     if (exchange_tell_of(x, why).kind != EDGE_DO_size)

@@ -194,7 +194,7 @@ static bool is_timeout(const struct edge_exchange *x)
 
 static bool is_late_timeout(const struct edge_exchange *x)
 {
-    const uint64_t waited_ms = x->wait.before.total_ms + x->counter.waited_ms;
+    const uint64_t waited_ms = x->wait.before_ms + x->counter.waited_ms;
     return is_timeout(x) && uv_now(x->ctx->loop) - x->started_ms - waited_ms >= RETRY_MS;
 }
 

@@ -98,7 +98,7 @@ static bool write_translation(struct edge_exchange *x, struct edge_error *error)
     const struct edge_translation translation = {.call = &r->call,
                                                  .upstream = x->upstream,
                                                  .route = r->route,
-                                                 .max_output = x->money.bound.max_output,
+                                                 .max_output = edge_bound_to_write(&x->money.bound),
                                                  .tools = &x->tools,
                                                  .losses = &x->losses,
                                                  .conversation = conversation_to_name(r),
@@ -178,9 +178,10 @@ static bool write_in_upstream(struct edge_exchange *x, struct edge_error *error)
      * fields: pieces would point into a copy that repaired_body.c frees before they are sent. */
     if (x->betas.terms.n_removed == 0 && !edge_cloud_edits(&r->call, r->route) && !counts_here(x) &&
         !r->has_litellm_fields && !edge_file_parts_may_differ(&r->call, r->route))
-        return edge_call_edit_pieces(&r->call, r->route, x->money.bound.max_output, &x->forwarded,
-                                     &x->pieces, error);
-    return edge_call_edit(&r->call, r->route, x->money.bound.max_output, &x->forwarded, error);
+        return edge_call_edit_pieces(&r->call, r->route, edge_bound_to_write(&x->money.bound),
+                                     &x->forwarded, &x->pieces, error);
+    return edge_call_edit(&r->call, r->route, edge_bound_to_write(&x->money.bound), &x->forwarded,
+                          error);
 }
 
 void exchange_drop_body(struct edge_exchange *x)

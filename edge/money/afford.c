@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/money/afford.h"
 
-#include "proto/message/tentative.h"
-
 #include <sys/param.h>
 
 int64_t edge_refusal_left(const struct edge_error *e, const struct proto_result *r)
@@ -16,17 +14,6 @@ int64_t edge_refusal_left(const struct edge_error *e, const struct proto_result 
 int64_t edge_refusal_needed(const struct edge_error *e)
 {
     return e->has_credit ? e->needed_nanos : e->budget.needed;
-}
-
-bool edge_backlog_update(struct edge_backlog *backlog, const struct proto_result *r)
-{
-    const struct edge_backlog last = *backlog;
-    backlog->unspent_nanos = (int64_t)proto_unspent(r);
-    if (r->shape == PROTO_SHAPE_refused)
-        backlog->held_nanos = r->body.refused.held;
-    else
-        backlog->held_nanos = r->body.short_of.held;
-    return backlog->unspent_nanos < last.unspent_nanos || backlog->held_nanos < last.held_nanos;
 }
 
 int64_t edge_afford_nanos(const struct edge_bound *b, int64_t needed_nanos, int64_t nanos)

@@ -12,15 +12,6 @@
 int64_t edge_refusal_left(const struct edge_error *e, const struct proto_result *r);
 int64_t edge_refusal_needed(const struct edge_error *e);
 
-/* What a refusal shows of the budget or balance that has refused. Zeros: there was no refusal. */
-struct edge_backlog {
-    int64_t unspent_nanos, held_nanos;
-};
-
-/* Sets *backlog from the refusal `r`, and returns whether a hold has ended since the last one, at any
- * edge. This misses a hold that has cost nothing, if a new one has taken its money meanwhile. */
-bool edge_backlog_update(struct edge_backlog *backlog, const struct proto_result *r);
-
 /* Returns `nanos` without the fee. */
 int64_t edge_afford_nanos(const struct edge_bound *b, int64_t needed_nanos, int64_t nanos);
 /* Returns the tokens of b->cover that `nanos` pay for. They count all choices and rounds. */

@@ -25,6 +25,7 @@ void edge_body_prepare(const struct edge_sizing *s, const struct edge_route *rou
     const struct edge_call *call = s->call;
     s->bound->stored_tokens = stored_tokens;
     s->bound->thinking_budget = edge_thinking_budget(call);
+    edge_limit_prepare(s->bound, s->has_hold);
     s->bound->truncates =
         call->stores && yyjson_equals_str(yyjson_obj_get(call->root, "truncation"), "auto");
     fit(s, route);

@@ -39,11 +39,17 @@ struct edge_round_watch {
     uint64_t wanted_ms;  /* It has lacked calls since then. */
 };
 
-/* A higher output bound for a stream under the strict ceiling (hold.h). */
-struct edge_raise {
-    int64_t tokens; /* 0: the stream keeps its bound. */
-    int64_t nanos;  /* The reserve's `wanted`: the hold for the model's longest answer. */
-    bool is_due;    /* The request has passed its checks, and is now sized with `tokens`. */
+/* The part of an output bound that a call gets only if money is ample (limit.h). */
+struct edge_optional {
+    int64_t minimum; /* The bound without that part. 0: the call has no such part. */
+    int64_t tokens;  /* The bound with it: as wanted, and after the reserve as granted. */
+    int64_t nanos;   /* The reserve's `wanted`. 0: `tokens` need no more than the minimum. */
+    int64_t written; /* The body has this bound. */
+    enum proto_share share;
+    bool applies; /* The request has passed its checks, and max_output is now `tokens`. */
+    /* Until then, these are the fields of struct edge_bound for a bound of `tokens`. */
+    int64_t allowed_output, most_output, input_tokens;
+    struct edge_cover cover;
 };
 
 /* This struct holds the upper bounds on a call's tokens, the name of the call's price row, and the
@@ -55,9 +61,9 @@ struct edge_bound {
     /* The call would end here without the edge: at the client's, the operator's or the model's
      * limit, or at the end of the context window. INT64_MAX: none of those is known. */
     int64_t full_output;
-    /* If max_output was raised for a stream, this is what it was before. Otherwise it is 0. */
+    /* If max_output was raised above the default, this is what it was before. Otherwise it is 0. */
     int64_t default_output;
-    struct edge_raise raise;
+    struct edge_optional optional;
     /* This is max_output plus the reasoning tokens that the provider does not count against
      * max_output. */
     int64_t allowed_output;
@@ -175,6 +181,18 @@ static inline int64_t edge_bound_beside_count(const struct edge_bound *b,
 static inline bool edge_bound_is_own(const struct edge_bound *b, const struct edge_call *call)
 {
     return b->max_output != 0 && b->max_output != call->max_output && !call->amends.no_bound;
+}
+
+/* Returns whether `b` describes the minimum, although the provider may get a higher bound. */
+static inline bool edge_bound_awaits_optional(const struct edge_bound *b)
+{
+    return b->optional.minimum > 0 && !b->optional.applies;
+}
+
+/* Returns the output bound for the body. */
+static inline int64_t edge_bound_to_write(const struct edge_bound *b)
+{
+    return edge_bound_awaits_optional(b) ? b->optional.tokens : b->max_output;
 }
 
 /* Returns whether the edge has chosen or lowered the output bound, so that an answer which reaches

@@ -13,6 +13,7 @@
 #include "edge/money/broken.h"
 #include "edge/money/error.h"
 #include "edge/money/floor.h"
+#include "edge/money/limit.h"
 #include "edge/money/others.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
@@ -53,6 +54,12 @@ static int64_t usual_input(const struct edge_try *t, const struct edge_answer *a
     return text + t->call->input_tokens + t->route->input_overhead_tokens;
 }
 
+/* Returns the output bound, with only as much of its optional part as the estimate of the output has. */
+static int64_t shown_bound(const struct edge_try *t, const struct edge_answer *a)
+{
+    return MIN(MAX(edge_estimate_output(t, a), edge_limit_assumed(t)), t->bound->max_output);
+}
+
 /* A stream reports the input of its first round at once or never, and that of later rounds only at its
  * end. Returns the input of the first round and of so many more. */
 static int64_t with_rounds(const struct edge_try *t, const struct edge_answer *a, int64_t first,
@@ -87,7 +94,7 @@ int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *
         tokens = with_rounds(t, a, first,
                              MAX(u->begun_tools, u->fetches + u->images) + parts->summaries);
     else
-        tokens = edge_call_hosted_input(t->call, first, t->bound->max_output, t->bound->window);
+        tokens = edge_call_hosted_input(t->call, first, shown_bound(t, a), t->bound->window);
     return MIN(tokens, edge_bound_held_input(t->bound));
 }
 
@@ -174,11 +181,14 @@ int64_t edge_estimate_output(const struct edge_try *t, const struct edge_answer 
         edge_meter_least_output(call, b, a->meter) > edge_call_all_output(call, b->allowed_output);
     const int64_t each = ignores_bound ? b->most_output : b->allowed_output;
     const int64_t most = call->choices * each + call->extra_output;
-    if (runs_to_end(t, a))
-        return most;
     int64_t shown = shown_output(a);
-    if (!call->stream && !a->whole && goes_on_unread(a)) /* Its rest is taken to be usual. */
+    if (runs_to_end(t, a)) {
+        const int64_t optional = b->max_output - edge_limit_assumed(t);
+        shown = MAX(shown, most - optional * (call->choices + edge_limit_repeats(call)));
+    } else if (!call->stream && !a->whole &&
+               goes_on_unread(a)) { /* Its rest is taken to be usual. */
         shown += call->choices * edge_profile_usual(a->output->profile);
+    }
     return MIN(shown, most);
 }
 

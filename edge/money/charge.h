@@ -2,6 +2,7 @@
  * What is a try charged? The provider's report, and an estimate for each side of it, input or output,
  * that is missing or cannot be true. An estimate is rather too high than too low (F61). But it is
  * never above the hold or the output bound. broken.h lowers it after a break, or if the client leaves.
+ * It includes the optional part of that bound (limit.h) only as far as the text or the time shows it.
  *
  * The strict ceiling trusts no estimate: a try without a complete report pays its hold. Only a refusal
  * that its provider is known to bill keeps its estimate.

@@ -9,20 +9,13 @@
  *   edge_price_find -> edge_hold_begin -> (choose the amends) -> edge_hold_output
  *                   -> edge_body_prepare -> (write the body) -> edge_body_measure -> edge_hold
  *
- * Only functions of edge/money change a bound or its constraints.
- *
- * A stream for which nobody has named an output bound gets the model's longest answer (F83). Its
- * first hold is still that of the default bound. A strict limit on tokens counts a bound at once, so
- * the default stays under such a limit (remedy.h).
- *
- * Under the strict ceiling, a stream holds its whole bound, and pays it if it breaks off. Its reserve
- * therefore needs only the default bound, and names the hold for the longest answer as `wanted`. The
- * ledger grants as much of that as stays within a twentieth of the remaining money. The call is then
- * sized again under its hold, with the bound that this hold buys.
+ * Only functions of edge/money change a bound or its constraints. limit.h has the rules for the
+ * output bound.
  */
 #ifndef HOLDFAST_EDGE_MONEY_HOLD_H
 #define HOLDFAST_EDGE_MONEY_HOLD_H
 
+#include "edge/money/limit.h"
 #include "edge/money/remedy.h"
 
 /* What these functions write, and what they must know of the body. */
@@ -44,8 +37,6 @@ struct edge_recalled {
 /* Takes the model's limits from `price`, which is NULL for a model without a price. */
 void edge_hold_begin(const struct edge_try *t, const struct edge_sizing *s,
                      const struct edge_price *price);
-/* Returns whether edge_hold_output would go beyond the default bound, if the model can. */
-bool edge_hold_may_raise(const struct edge_try *t);
 /* Chooses the output bound that the provider gets. */
 void edge_hold_output(const struct edge_try *t, const struct edge_sizing *s,
                       const struct edge_price *price, struct edge_recalled recalled);
@@ -57,12 +48,6 @@ enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizi
  * models is raised. Returns true if the call must be sized again without that. */
 bool edge_hold_must_unraise(const struct edge_try *t, struct edge_constraints *k, bool raised);
 
-/* The ledger holds `nanos`, without the fee. Reduces b->raise to what that buys. */
-void edge_hold_take_raise(struct edge_bound *b, int64_t nanos);
-/* The call was sized under its hold. If its raised bound costs more than is held, this reduces the
- * raise, and returns true. The call must then be sized again. */
-bool edge_hold_must_raise_less(struct edge_bound *b);
-
 /* One reserve offers cheaper models beside the one that was asked for, and has one flag for growth.
  * These fit a cheaper model's bound to that reserve, and take it if the ledger has chosen it. */
 void edge_hold_offer(const struct edge_bound *asked, struct edge_bound *cheaper);
@@ -72,8 +57,6 @@ void edge_hold_forget(struct edge_bound *b);
 
 /* Returns whether the target's counter can be asked about the input. */
 bool edge_hold_may_count(const struct edge_try *t);
-/* Returns whether the call holds all of a raised bound. */
-bool edge_hold_has_raised_bound(const struct edge_try *t);
 /* Returns the tokens with which a stream's hold starts. */
 int64_t edge_hold_first_piece(const struct edge_try *t);
 /* Returns the tokens of the smallest first piece that leaves time to stop the stream. */

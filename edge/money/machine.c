@@ -72,9 +72,8 @@ static enum edge_money_state on_sized(struct step *s)
         return act(s, EDGE_DO_leave, EDGE_IS_sizing);
     if (s->event->sized.has_better_target)
         return act(s, EDGE_DO_replan, EDGE_IS_sizing);
-    m->constraints.waited_in_vain =
-        m->constraints.waited && !s->event->sized.may_wait && s->t->config->hold_wait_ms > 0;
-    m->announced = edge_remedy_announce(s->t, s->event->sized.may_wait);
+    m->constraints.may_wait = s->event->sized.may_wait;
+    m->announced = edge_remedy_announce(s->t);
     if (s->event->sized.awaits_notes)
         m->announced = (struct edge_repeats){.waits = true, .least_amount = 1};
     m->announced.reroutes = s->event->sized.may_reroute;
@@ -157,7 +156,7 @@ static enum edge_money_state on_topup(struct step *s)
 static enum edge_money_state on_granted(struct step *s)
 {
     struct edge_money *m = s->m;
-    edge_hold_take_raise(&m->bound, s->event->granted.without_fee_nanos);
+    edge_limit_take(&m->bound, s->event->granted.without_fee_nanos);
     m->held = (struct edge_held){.grant = s->event->granted, .first_nanos = m->bound.amount_nanos};
     m->counts.under_way = false;
     if (edge_remedy_granted(s->t, &m->held.grant).kind == EDGE_REMEDY_count)
@@ -298,11 +297,9 @@ static enum edge_money_state on_cleared(struct step *s)
         edge_counts_begin(&m->counts, s->t);
         return act(s, EDGE_DO_count, EDGE_IS_counting);
     }
-    if (m->bound.raise.tokens > 0) {
-        m->bound.raise.is_due = true;
+    if (!edge_limit_apply(&m->bound, s->t->call))
         return act(s, EDGE_DO_lower, EDGE_IS_lowering);
-    }
-    if (lower.kind != EDGE_REMEDY_lower_bound)
+    if (lower.kind != EDGE_REMEDY_lower_bound || m->bound.optional.applies)
         return forward(s);
     edge_remedy_take(&m->constraints, lower);
     return act(s, EDGE_DO_lower, EDGE_IS_lowering);
@@ -325,7 +322,7 @@ static enum edge_money_state on_lowered(struct step *s)
     }
     if (s->event->sized.failed)
         return release(s);
-    if (edge_hold_must_raise_less(&s->m->bound))
+    if (edge_limit_must_reduce(&s->m->bound))
         return act(s, EDGE_DO_lower, EDGE_IS_lowering);
     return forward(s);
 }

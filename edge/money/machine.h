@@ -46,7 +46,7 @@
     X(held)          /* The driver checks the request under its hold. */                           \
     X(covering)      /* The request has grown. Its hold is extended, or else replaced. */          \
     X(counting)      /* The provider counts the input under a hold that never pays for a call. */  \
-    X(lowering)      /* The request gets the output bound that the money buys, or its raise. */    \
+    X(lowering)      /* The request gets the output bound that the money buys. */                  \
     X(running)       /* The provider has the call. */                                              \
     X(finishing)     /* The driver closes the connection, and lets moderators see the answer. */   \
     X(counting_late) /* No report has told the input, so the charge waits for a count. */          \

@@ -13,18 +13,15 @@
  * more prose pass, were all of the input read from the cache. A refusal lowers a client's bound only
  * in a call that cannot be stopped, which includes every non-streaming call.
  *
- * A call that only open holds keep out first waits for them. If hold_wait_ms pass in vain, it gets the
- * bound that it would get if those holds were spent.
+ * A call that only open holds keep out waits for them: up to hold_wait_ms if its hold can grow, and
+ * otherwise up to hold_wait_max_ms. It waits for a fixed bound, and not for whatever is free at its
+ * turn, because the rest of a full budget would cut its answer short. That bound is its minimum
+ * (limit.h), or what the unspent money buys if that is less. Only a call that has waited in vain gets
+ * the bound that it would get if the open holds were spent.
  *
- * If there is no such bound, a non-streaming call begins its long wait. That ends after
- * hold_wait_max_ms in all, or when no hold has ended for EDGE_STALL_MS, and the open holds then count
- * as spent once more. In between, the call waits for a fixed bound, and not for whatever is free at
- * its turn. The rest of a full budget would cut its answer short, and all of an empty one would keep
- * the other calls out. So a client's bound becomes the lowest one allowed, and the edge's own is whole.
- *
- * Remedies end. Each one either tightens the call's constraints, which loosen at one target only for
- * the long wait, or uses up something that its caller counts: a target, or the time to wait. If the
- * caller has none left, it asks for the remedy after that one.
+ * Remedies end. Each one either tightens the call's constraints, which never loosen at one target, or
+ * uses up something that its caller counts: a target, or the time to wait. If the caller has none
+ * left, it asks for the remedy after that one.
  */
 #ifndef HOLDFAST_EDGE_MONEY_REMEDY_H
 #define HOLDFAST_EDGE_MONEY_REMEDY_H
@@ -35,21 +32,15 @@ enum {
     EDGE_LOWERED_LEAST = 1024, /* A lower output bound would cut too many answers short. */
     /* For a stream with billed earlier turns. They are probably cached, so a try costs little. */
     EDGE_LOWERED_TURN_LEAST = 512,
-    /* For a non-streaming call's own bound. A call without a bound gets as much by default. */
-    EDGE_LOWERED_OWN_LEAST = 16384,
-    EDGE_LOWERED_TEXT_LEAST = 4096, /* Such a bound also leaves this beyond the thinking budget. */
     EDGE_LOWERINGS_MAX = 4,         /* After so many lower bounds in a row, the refusal stands. */
     /* A stream at OpenRouter waits this long for other streams to name their hosts (grow.h). */
     EDGE_HOST_WAIT_MS = 30000,
-    EDGE_STALL_MS = 60000, /* A long wait ends if no hold has ended for this time. */
 };
 
 /* In the order in which they are tried. The ledger has tried the cheaper models before it refuses. */
 #define EDGE_REMEDIES(X)                                                                           \
     X(other_provider) /* This provider's budget or limit refuses, and another one's may not. */    \
     X(count)          /* The provider's count of the input may need less money. */                 \
-    X(default_bound)  /* Open holds leave no room for all of a raised output bound. */             \
-    X(long_wait)      /* A non-streaming call has waited in vain, and may go on waiting. */        \
     X(wait)           /* Only open holds keep the call out. */                                     \
     X(last_reserve)   /* Nothing helps, so the ledger must get a reserve whose refusal counts. */  \
     X(top_up)         /* Auto-topup may bring credit. If it does not, the next two still apply. */ \
@@ -85,12 +76,6 @@ struct edge_repeats {
     bool waits;           /* It asks again if only open holds keep it out. */
     int64_t least_amount; /* It asks for less if so much is unspent. 0: it does not. */
     bool reroutes; /* It has another target, should this provider's budget or limit refuse. */
-};
-
-/* How long a call has waited for open holds. */
-struct edge_waited {
-    uint64_t total_ms;
-    uint64_t stalled_ms; /* No hold has ended during this last part of that time. */
 };
 
 /* A refused reserve. */
@@ -130,10 +115,10 @@ struct edge_remedy edge_remedy_granted(const struct edge_try *t, const struct ed
 bool edge_remedy_would_fit(const struct edge_try *t, int64_t needed_nanos, int64_t nanos);
 /* Tightens the constraints for the next reserve. */
 void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy);
-/* Returns what a reserve announces, but for `reroutes`. may_wait: the call has time to wait. */
-struct edge_repeats edge_remedy_announce(const struct edge_try *t, bool may_wait);
-/* Returns how much longer the call may wait for open holds, if none of them ends. */
-uint64_t edge_remedy_patience_ms(const struct edge_try *t, struct edge_waited waited);
+/* Returns what a reserve announces, but for `reroutes`. */
+struct edge_repeats edge_remedy_announce(const struct edge_try *t);
+/* Returns how much longer a call that has waited so long may wait for open holds. */
+uint64_t edge_remedy_patience_ms(const struct edge_try *t, uint64_t waited_ms);
 /* The call's hold has ended, and a new reserve follows. It may wait for newer prices again. */
 void edge_remedy_renew(struct edge_constraints *k);
 /* The same after a wait for open holds. Its output may also be lowered again. */

@@ -33,8 +33,7 @@ struct edge_constraints {
     bool lowered;        /* Lack of money has lowered one of those two. */
     unsigned in_a_row;   /* It has done so this often since the call's last wait. */
     bool waited;         /* The call has waited for open holds. */
-    bool waited_in_vain; /* It may wait no longer, so those holds count as spent. */
-    bool waits_long;     /* That has not helped, and it has begun its long wait (remedy.h). */
+    bool may_wait;       /* It has time left for that. */
     bool strict;         /* A strict limit on tokens counts the call. */
     bool unraised;       /* The hold has turned out not to grow, so no bound is raised. */
     bool counts;         /* The ledger has refused the uncounted call for money. */

@@ -96,6 +96,7 @@ struct edge_provider_kind {
     bool reports_unasked; /* A chat's stream reports its usage even without stream_options. */
     /* In the Messages and Responses APIs, it sends a stream's headers before it generates. */
     bool early_head;
+    bool counts_bound;      /* It counts the output bound against a quota, used or not. */
     bool bills_timeouts;    /* The provider bills a call that it answers with status 408. */
     bool stops_at_close;    /* It stops a non-streaming call when the connection closes. */
     bool regions_cost_more; /* Claude costs more at the provider's regional endpoints. */

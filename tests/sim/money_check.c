@@ -328,7 +328,7 @@ static void check_crowd(const struct call *c)
 static void check_wait(const struct call *c)
 {
     if (c->ending != ENDED_REFUSED || world.hold_wait_ms == 0 || !edge_bounds(c->client) ||
-        c->client->searches > 0 || c->waited.total_ms < (uint64_t)world.hold_wait_ms)
+        c->client->searches > 0 || c->waited_ms < (uint64_t)world.hold_wait_ms)
         return;
     const struct proto_refused *budget = &c->result.body.refused;
     int64_t left = 0;

@@ -164,10 +164,10 @@ static struct edge_event size(struct call *c, bool has_hold)
     edge_hold_output(&t, &s, price, (struct edge_recalled){0});
     edge_body_prepare(&s, t.route, c->client->stored_tokens);
     s.body_bytes = c->request.body_len + (size_t)snprintf(NULL, 0, "\"max_tokens\":%lld,",
-                                                          (long long)c->money.bound.max_output);
+                                                          (long long)edge_bound_to_write(s.bound));
     edge_body_measure(&s, &written, edge.billed);
     (void)edge_hold(&t, &s, price);
-    const bool may_wait = edge_remedy_patience_ms(&t, c->waited) > 0;
+    const bool may_wait = edge_remedy_patience_ms(&t, c->waited_ms) > 0;
     return (struct edge_event){
         .kind = EDGE_ON_sized,
         .sized = {.raised = c->money.bound.default_output > 0, .may_wait = may_wait}};
@@ -434,10 +434,8 @@ static struct edge_event stop(struct call *c, enum ending ending)
 static bool wait_for_holds(struct call *c)
 {
     const struct edge_try t = try_of(c);
-    if (edge_remedy_patience_ms(&t, c->waited) == 0)
+    if (edge_remedy_patience_ms(&t, c->waited_ms) == 0)
         return false;
-    if (edge_backlog_update(&c->backlog, &c->result))
-        c->waited.stalled_ms = 0;
     check_waiting(c);
     c->state = CALL_WAITS;
     c->asked_ms = world.now_ms;
@@ -661,9 +659,8 @@ static void run(struct call *c)
 static enum edge_event_kind end_of_wait(struct call *c)
 {
     const struct edge_try t = try_of(c);
-    c->waited.total_ms += world.now_ms - c->asked_ms;
-    c->waited.stalled_ms += world.now_ms - c->asked_ms;
-    if (edge_remedy_patience_ms(&t, c->waited) == 0)
+    c->waited_ms += world.now_ms - c->asked_ms;
+    if (edge_remedy_patience_ms(&t, c->waited_ms) == 0)
         return EDGE_ON_time;
     if (mishap_strikes(c, MISHAP_given_up))
         return EDGE_ON_given_up;

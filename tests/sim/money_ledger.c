@@ -159,10 +159,11 @@ void money_reserve(struct call *c)
         .price_version = 1,
         .ttl_us = TTL_US,
         .flags = m->bound.flags,
+        .share = (uint8_t)m->bound.optional.share,
         .waits = m->announced.waits,
         .least_amount = m->announced.least_amount,
         .candidates = {1, {{.model = world.row.model, .amount = m->bound.amount_nanos}}}};
-    command.body.reserve.candidates.e[0].wanted = m->bound.raise.nanos;
+    command.body.reserve.candidates.e[0].wanted = m->bound.optional.nanos;
     if (mishap_strikes(c, MISHAP_unknown_model))
         command.body.reserve.candidates.e[0].model = proto_str_of("unknown");
     c->result = *money_send(&command);

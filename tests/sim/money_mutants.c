@@ -37,8 +37,6 @@ enum mutant {
     LEFT_RENEWS,
     LEFT_ONCE,
     UNSTEERED,
-    BLIND_WAIT,
-    ENDLESS_STALL,
     HASTY_LOWERING,
     LOW_FLOOR,
     EARLY_FORWARD, /* From here to NO_CATCH_UP, each changes one move of the machine. */
@@ -89,8 +87,6 @@ const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [LEFT_RENEWS] = {"left_renews", "a left stream renews the cache's five minutes", 8000},
     [LEFT_ONCE] = {"left_once", "a report serves only one left stream", 8000},
     [UNSTEERED] = {"unsteered", "a client chooses another cache, and keeps its discount", 8000},
-    [BLIND_WAIT] = {"blind_wait", "a waiting call does not see that holds end", 8000},
-    [ENDLESS_STALL] = {"endless_stall", "a call waits on although no hold ends", 8000},
     [HASTY_LOWERING] = {"hasty_lowering", "a bound is lowered before hold_wait_ms", 8000},
     [LOW_FLOOR] = {"low_floor", "a client's bound is lowered below its floor", 8000},
     [EARLY_FORWARD] = {"early_forward", "a call is forwarded before its grant", 1000},
@@ -183,13 +179,13 @@ WRAP(struct edge_action, edge_money_step, struct edge_money *m, struct edge_fact
     if (chosen == VAIN_WAIT)
         m->constraints.waited = false;
     if (chosen == HASTY_LOWERING && action.kind == EDGE_DO_reserve && !facts->try.call->stream)
-        m->constraints.waited_in_vain = m->constraints.waited;
-    if (chosen == LOW_FLOOR && m->constraints.output == EDGE_LOWERED_OWN_LEAST)
+        m->constraints.may_wait = !m->constraints.waited;
+    if (chosen == LOW_FLOOR && m->constraints.output == EDGE_MINIMUM_OUTPUT)
         m->constraints.output--;
     if (chosen == NO_RAISE)
-        m->bound.raise.tokens = 0;
-    if (chosen == UNHELD_RAISE && m->state == EDGE_IS_reserving && m->bound.raise.nanos > 0)
-        m->bound.raise.nanos = m->bound.amount_nanos + 1;
+        m->bound.optional.tokens = m->bound.optional.minimum;
+    if (chosen == UNHELD_RAISE && m->state == EDGE_IS_reserving && m->bound.optional.nanos > 0)
+        m->bound.optional.nanos = m->bound.amount_nanos + 1;
     if (chosen == UNHELD_RAISE && event->kind == EDGE_ON_sized && action.kind == EDGE_DO_lower)
         return move(m, EDGE_DO_forward, EDGE_IS_running);
     if (chosen == EARLY_COVER && action.kind == EDGE_DO_extend)
@@ -215,15 +211,11 @@ WRAP(int64_t, edge_cached_tokens, struct edge_cached *c, const struct edge_cache
     return chosen == EACH_MISS ? 0 : __real_edge_cached_tokens(c, use, ms);
 }
 
-WRAP(uint64_t, edge_remedy_patience_ms, const struct edge_try *t, struct edge_waited waited)
+WRAP(uint64_t, edge_remedy_patience_ms, const struct edge_try *t, uint64_t waited_ms)
 {
     if (chosen == NO_PATIENCE && t->call->stream)
         return 0;
-    if (chosen == BLIND_WAIT)
-        waited.stalled_ms = waited.total_ms;
-    if (chosen == ENDLESS_STALL)
-        waited.stalled_ms = 0;
-    return __real_edge_remedy_patience_ms(t, waited);
+    return __real_edge_remedy_patience_ms(t, waited_ms);
 }
 
 WRAP(enum edge_growth, edge_grow, const struct edge_try *t, const struct edge_answer *a,

@@ -192,8 +192,7 @@ struct call {
     enum edge_provider_end close_cause;
     uint64_t extended_ms;      /* The extend that is under way ends then. */
     uint64_t asked_ms;         /* When a waiting call last asked for its hold. */
-    struct edge_waited waited; /* The time that all its tries have waited for open holds. */
-    struct edge_backlog backlog;
+    uint64_t waited_ms;        /* The time that all its tries have waited for open holds. */
     /* for the checks */
     bool has_hold;         /* By the ledger's answers, and not by what the machine believes. */
     int64_t held_nanos;    /* The same. It is without the fee. */

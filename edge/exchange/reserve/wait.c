@@ -19,8 +19,6 @@ struct edge_wait_queue {
     struct exchange_wait *asker;       /* NULL: all calls are in EX_WAIT. */
     struct exchange_wait *smaller;     /* It asks next. NULL: the first call does. */
     uint64_t due_ms;
-    struct edge_backlog backlog;
-    uint64_t moved_ms; /* A refusal has last shown then that a hold has ended. 0: none has. */
 };
 
 struct edge_wait_list *exchange_wait_list(struct edge_context *ctx, const struct proto_uuid *org)
@@ -81,16 +79,12 @@ bool exchange_join_queue(struct exchange_wait *w, struct edge_context *ctx,
     if (q == NULL)
         return false;
     w->needed_nanos = edge_refusal_needed(e);
-    if (edge_backlog_update(&q->backlog, r))
-        q->moved_ms = uv_now(ctx->loop);
     if (q == w->queue) {
         find_smaller(q, MIN(edge_refusal_left(e, r), w->needed_nanos - 1));
         q->asker = NULL;
         return true;
     }
     exchange_leave_queue(w, ctx);
-    if (edge_backlog_update(&w->backlog, r)) /* The call may have been in no queue to see that. */
-        w->before.stalled_ms = 0;
     TAILQ_INSERT_TAIL(&q->calls, w, entry);
     ctx->n_queued++;
     w->queue = q;
@@ -105,8 +99,7 @@ void exchange_leave_queue(struct exchange_wait *w, struct edge_context *ctx)
         return;
     TAILQ_REMOVE(&q->calls, w, entry);
     ctx->n_queued--;
-    w->before = exchange_waited(w, uv_now(ctx->loop));
-    w->backlog = q->backlog;
+    w->before_ms = exchange_waited_ms(w, uv_now(ctx->loop));
     w->queue = NULL;
     if (q->smaller == w)
         q->smaller = NULL;
@@ -120,14 +113,11 @@ void exchange_leave_queue(struct exchange_wait *w, struct edge_context *ctx)
     }
 }
 
-struct edge_waited exchange_waited(const struct exchange_wait *w, uint64_t now_ms)
+uint64_t exchange_waited_ms(const struct exchange_wait *w, uint64_t now_ms)
 {
     if (w->queue == NULL)
-        return w->before;
-    const uint64_t queued_ms = now_ms - w->since_ms;
-    return (struct edge_waited){
-        .total_ms = w->before.total_ms + queued_ms,
-        .stalled_ms = MIN(w->before.stalled_ms + queued_ms, now_ms - w->queue->moved_ms)};
+        return w->before_ms;
+    return w->before_ms + now_ms - w->since_ms;
 }
 
 /* ---- asking again ---- */

@@ -8,8 +8,6 @@
  *   the first call   every half second, after a settlement here, and when the last asker has left
  *   a smaller call   if the last refusal shows that it fits
  *
- * The refusals of those calls tell the whole queue when a hold has ended, here or at another edge.
- *
  * A new call asks before it joins a queue, so it is served at once if it fits. The shares of
  * connections and of memory bound the queues (queue.c). All functions run on the worker's loop thread.
  */
@@ -33,8 +31,7 @@ struct exchange_wait {
     struct edge_wait_queue *queue; /* NULL: the call is in none. */
     TAILQ_ENTRY(exchange_wait) entry;
     uint64_t since_ms;           /* in that queue */
-    struct edge_waited before;   /* in queues that it has left */
-    struct edge_backlog backlog; /* of the last queue, when the call left it */
+    uint64_t before_ms;          /* in queues that it has left */
     bool has_seat;               /* It counts in the shares of its key and org (queue.c). */
     bool lacked_seat;            /* One of those shares was full when it last wanted to wait. */
 };
@@ -46,7 +43,7 @@ bool exchange_join_queue(struct exchange_wait *w, struct edge_context *ctx,
 /* Call this when the call has its hold, or ends. It may be in no queue. */
 void exchange_leave_queue(struct exchange_wait *w, struct edge_context *ctx);
 /* Returns how long the call has waited, including the time in its present queue. */
-struct edge_waited exchange_waited(const struct exchange_wait *w, uint64_t now_ms);
+uint64_t exchange_waited_ms(const struct exchange_wait *w, uint64_t now_ms);
 
 /* Returns the list that has the org's queues. Several orgs can share a list. */
 struct edge_wait_list *exchange_wait_list(struct edge_context *ctx, const struct proto_uuid *org);

@@ -19,8 +19,9 @@ export const PRICE = { input: 5000, output: 20_000 };
  * @param {string[]} initArgs
  * @param {string} providerLines more lines of [provider]
  * @param {string} sections more sections for each edge, in which $URL stands for the provider
+ * @param {Record<string, string>} env more variables for all programs
  */
-export async function startScripted(t, answer, settings = [''], initArgs = [], providerLines = '', sections = '') {
+export async function startScripted(t, answer, settings = [''], initArgs = [], providerLines = '', sections = '', env = {}) {
     const provider = createServer(async (request, response) => {
         const text = JSON.stringify(await answer(await json(request), response));
         if (!response.headersSent) {
@@ -31,7 +32,7 @@ export async function startScripted(t, answer, settings = [''], initArgs = [], p
     await once(provider.listen(0, '127.0.0.1'), 'listening');
     t.after(() => provider.close().closeAllConnections());
     const providerUrl = `http://127.0.0.1:${provider.address().port}/v1`;
-    const cluster = Cluster.make(t, { nodes: 1, edges: settings.length, initArgs, providerUrl });
+    const cluster = Cluster.make(t, { nodes: 1, edges: settings.length, initArgs, providerUrl, env });
     await cluster.init();
     for (const [i, lines] of settings.entries()) {
         const conf = join(cluster.dir, `edge-${i + 1}.conf`);
