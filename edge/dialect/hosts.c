@@ -5,7 +5,6 @@
 #include "proto/money.h"
 #include "proto/text/each.h"
 
-#include <strings.h>
 #include <sys/param.h>
 
 /* A cap is written in dollars per million tokens, and a price is nano-dollars per 10^9 tokens. */
@@ -295,20 +294,6 @@ void edge_hosts_edit(const struct edge_call *call, const struct edge_route *rout
 
 /* ---- the host that has taken a stream ---- */
 
-/* OpenRouter's guide to streaming lists these under "Stream cancellation". Other hosts go on. */
-static bool cancels(const char *host)
-{
-    static const char *const hosts[] = {
-        "OpenAI",    "Azure",      "Anthropic",  "Fireworks", "Mancer",    "Recursal",
-        "AnyScale",  "Lepton",     "OctoAI",     "Novita",    "DeepInfra", "Together",
-        "Cohere",    "Hyperbolic", "Infermatic", "Avian",     "xAI",       "Cloudflare",
-        "SFCompute", "Nineteen",   "Liquid",     "Friendli",  "Chutes",    "DeepSeek"};
-    for (size_t i = 0; i < sizeof hosts / sizeof *hosts; i++)
-        if (strcasecmp(host, hosts[i]) == 0)
-            return true;
-    return false;
-}
-
 enum edge_host edge_hosts_named(const char *data, size_t n)
 {
     static const char field[] = "\"provider\"";
@@ -321,7 +306,7 @@ enum edge_host edge_hosts_named(const char *data, size_t n)
         host = yyjson_get_str(yyjson_obj_get(yyjson_obj_get(root, "message"), "provider"));
     enum edge_host named = EDGE_HOST_UNNAMED;
     if (host != NULL)
-        named = cancels(host) ? EDGE_HOST_CANCELS : EDGE_HOST_GOES_ON;
+        named = edge_stopping_trusts_host(host) ? EDGE_HOST_CANCELS : EDGE_HOST_GOES_ON;
     yyjson_doc_free(doc);
     return named;
 }

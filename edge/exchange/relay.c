@@ -514,7 +514,8 @@ static bool meter_event(void *arg, const char *data, size_t n)
     bool hidden = x->upstream->event(call, &x->reply.meter, data, n);
     const struct proto_str text = {data, (uint32_t)n};
     (void)meter_error(x, text);
-    if (x->request.route->provider->may_bill_all && !x->reply.host_known && call->stream)
+    if (x->request.route->provider->stopping == EDGE_STOPS_BY_HOST && !x->reply.host_known &&
+        call->stream)
         read_host(x, data, n);
     exchange_sign_event(x, data, n);
     if (x->reply.meter.done) /* The client may send its next call at once, to another edge. */

@@ -40,7 +40,9 @@ bool edge_broken_shows_tools(const struct edge_try *t, const struct edge_answer 
     const enum edge_schema schema = t->upstream->schema;
     if (schema != EDGE_SCHEMA_MESSAGES && schema != EDGE_SCHEMA_RESPONSES)
         return false;
-    if (!t->call->stream || edge_try_is_unstoppable(t) || may_hide_work(a))
+    if (!t->call->stream || edge_try_goes_on(t) || may_hide_work(a))
+        return false;
+    if (edge_end_is_closed(a->end) && edge_try_may_go_on(t))
         return false;
     if (a->status != 0)
         return a->is_stream && (!a->whole || a->meter->failed);

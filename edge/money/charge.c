@@ -132,13 +132,16 @@ static int64_t unreported_rounds(const struct edge_try *t, const struct edge_ans
 
 /* ---- the output ---- */
 
-static bool goes_on_unread(const struct edge_answer *a)
+/* Returns whether the edge has closed the call and left the provider at work. A stream's error event
+ * has ended that work. */
+static bool goes_on_unread(const struct edge_try *t, const struct edge_answer *a)
 {
-    return a->end.provider == EDGE_PROVIDER_CLOSED;
+    if (a->end.provider != EDGE_PROVIDER_CLOSED)
+        return false;
+    return !t->call->stream || (edge_try_is_unstoppable(t) && !a->meter->failed);
 }
 
-/* Returns whether the provider may bill all the output that the edge has not read. For a stream that
- * is only assumed if its client can have made the edge give up. */
+/* Returns whether the provider may bill all the output that the edge has not read. */
 static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
 {
     if (a->end.provider == EDGE_PROVIDER_PAST_BOUND || assumes_worst(t, a))
@@ -149,10 +152,8 @@ static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
         return true;
     if (edge_end_is_given_up(a->end))
         return !t->call->stream || edge_try_is_unstoppable(t);
-    if (edge_try_is_unstoppable(t))
-        return edge_end_is_closed(a->end) && (edge_end_is_deserted(a->end) || a->stalled);
     const bool may_be_usual = edge_is_cut_by_shutdown(a) && a->end.client != EDGE_CLIENT_DISMISSED;
-    return !t->call->stream && goes_on_unread(a) && !may_be_usual;
+    return goes_on_unread(t, a) && !may_be_usual;
 }
 
 /* Returns the most tokens that the text and the time allow. */
@@ -185,8 +186,7 @@ int64_t edge_estimate_output(const struct edge_try *t, const struct edge_answer 
     if (runs_to_end(t, a)) {
         const int64_t optional = b->max_output - edge_limit_assumed(t);
         shown = MAX(shown, most - optional * (call->choices + edge_limit_repeats(call)));
-    } else if (!call->stream && !a->whole &&
-               goes_on_unread(a)) { /* Its rest is taken to be usual. */
+    } else if (!a->whole && goes_on_unread(t, a)) { /* Its rest is taken to be usual. */
         shown += call->choices * edge_profile_usual(a->output->profile);
     }
     return MIN(shown, most);

@@ -279,8 +279,7 @@ static void drop_excess(struct step *s)
 /* A hold shrinks only once, and a stream at OpenRouter frees more when it names its host (grow.h). */
 static enum edge_money_state forward(struct step *s)
 {
-    if (s->m->held.grant.excess == EDGE_EXCESS_HELD &&
-        !(s->t->call->stream && s->t->route->provider->may_bill_all))
+    if (s->m->held.grant.excess == EDGE_EXCESS_HELD && !edge_try_names_host(s->t))
         drop_excess(s);
     return act(s, EDGE_DO_forward, EDGE_IS_running);
 }
@@ -455,16 +454,15 @@ static enum edge_money_state on_barred(struct step *s)
     return on_dismissed(s);
 }
 
-/* Returns whether a close would leave output unpaid, and would not stop the provider. OpenRouter
- * names its host in the first event. Under `bills_all`, a closed stream pays its whole bound. */
+/* Returns whether a close would leave output unpaid, and would not stop the provider. Under
+ * `bills_all`, a closed stream pays its whole bound. */
 static bool outlives_cut(const struct edge_try *t, const struct edge_answer *a)
 {
     if (!t->call->stream)
         return false;
     if (t->route->provider->bills_all)
         return edge_grow_is_past_hold(t->call, t->bound, a->meter);
-    const bool has_begun = a->passed || a->meter->text_bytes > 0;
-    return has_begun && edge_try_may_go_on(t);
+    return edge_try_may_go_on(t);
 }
 
 /* Only the end of such a stream tells its cost, so the edge reads on without the client. */

@@ -23,6 +23,7 @@
 
 #include "edge/cost/profile.h"
 #include "edge/money/bound.h"
+#include "proto/provider/own_server.h"
 
 /* What refusals have taught one call. It starts as zeros, and lasts for all its tries. */
 struct edge_constraints {
@@ -86,26 +87,42 @@ static inline int64_t edge_try_top_pace(const struct edge_try *t)
     return edge_profile_top_pace(edge_try_profile(t), edge_try_whose(t));
 }
 
-/* Returns whether the provider is taken to bill the whole answer, whoever still listens. */
+/* Returns whether the provider is taken to bill the whole answer, even after a break of its own. Such a
+ * call gets no discount for an early end (broken.h). */
 static inline bool edge_try_goes_on(const struct edge_try *t)
 {
     return t->strict_ceiling || t->route->provider->bills_all;
 }
 
-/* Returns whether the provider may finish an answer after a close, as some of OpenRouter's hosts do.
- * Google does not promise to stop either, and the rest of a stored interaction is free to fetch. */
+/* Returns whether the provider may finish a stream after a close (edge/target/stopping.h). Whatever
+ * Google does, the rest of a stored interaction is free to fetch. */
 static inline bool edge_try_may_go_on(const struct edge_try *t)
 {
     if (t->call->stores && t->call->dialect->schema == EDGE_SCHEMA_INTERACTIONS)
         return true;
-    return t->route->provider->may_bill_all && !t->bound->host_cancels;
+    switch (t->route->provider->stopping) {
+    case EDGE_STOPS:
+        return false;
+    case EDGE_STOPS_OWN_MODELS:
+        return provider_is_ollama_cloud("", edge_route_model(t->route, t->call->model));
+    case EDGE_STOPS_BY_HOST:
+        return !t->bound->host_cancels;
+    default:
+        return true;
+    }
+}
+
+/* Returns whether the call is a stream whose first event names its host, which may stop at a close. */
+static inline bool edge_try_names_host(const struct edge_try *t)
+{
+    return t->call->stream && t->route->provider->stopping == EDGE_STOPS_BY_HOST;
 }
 
 /* Returns whether the call is a stream that may be billed in full after the edge has closed it.
  * Only its output bound can keep it within a budget. */
 static inline bool edge_try_is_unstoppable(const struct edge_try *t)
 {
-    return t->call->stream && (edge_try_goes_on(t) || edge_try_may_go_on(t));
+    return t->call->stream && (t->strict_ceiling || edge_try_may_go_on(t));
 }
 
 /* Returns whether the output bound must be one that the money buys even after a cache miss: the edge

@@ -342,7 +342,10 @@ static int read_cost(const struct reading *r, struct edge_provider *p)
         base_conf_warn(r->conf, r->section, "cap_hosts",
                        "this has no effect: only the kind openrouter has hosts");
     p->bills_all = v->bills_all.number;
-    p->may_bill_all = p->kind->chooses_hosts && v->bills_all.text == NULL;
+    if (v->bills_all.text == NULL)
+        p->stopping = edge_stopping_of(p);
+    else
+        p->stopping = p->bills_all ? EDGE_MAY_GO_ON : EDGE_STOPS;
     p->retry_unknown = v->retry_unknown.number;
     p->priority_tier = v->priority_tier.number;
     p->trust_zeros = v->trust_zeros.number;

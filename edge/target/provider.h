@@ -9,6 +9,7 @@
 #include "edge/target/kind.h"
 #include "edge/target/passed.h"
 #include "edge/target/secret.h"
+#include "edge/target/stopping.h"
 #include "proto/text.h"
 #include "proto/types.h"
 
@@ -60,11 +61,11 @@ struct edge_provider {
     bool trust_cost;     /* charge that cost */
     bool trust_cost_given; /* The key is true or false, not auto or unset. */
     bool bills_all;      /* bills a whole answer even if its caller leaves before the end */
-    bool may_bill_all;   /* Some of its hosts do, and the configuration has no bills_all. */
     bool caps_hosts;     /* cap_hosts: each call gets the caps of edge/dialect/hosts.h. */
     bool caps_auto;      /* The key is not set: caps rename no call, and spare one with a low price. */
     bool retry_unknown;  /* a call that it may bill and has not answered goes to the next target */
     bool trust_zeros;    /* a report of no tokens is true: a cache in front answers for nothing */
+    enum edge_stopping stopping;         /* from the table, unless `bills_all` is set */
     enum edge_bound_member bound_member; /* max_output_field; AS_SENT: it is not set */
     bool priority_tier; /* bills its priority tier, also if a request does not name it */
     /* Earlier values of `signer`, the newest first; NULL ends them. They are never sent.

@@ -18,6 +18,7 @@
 #define PROVIDER \
     TEXT("name") "," ORIGIN "," TEXT("kind") "," TEXT("base_url") "," SWITCH("has_key") "," \
     SWITCH("cap_hosts") "," SWITCH("cap_hosts_auto") "," \
+    "'stops_streams':{'type':'string','enum':['yes','no','by_host']}," \
     STATE "," COUNT("calls") "," COUNT("failures") "," COUNT("paused_targets") "," \
     MAYBE_OBJECT("last_error", \
         TEXT("time") "," TEXT("edge") "," COUNT("status") "," TEXT("cause") "," TEXT("message"))

@@ -121,9 +121,9 @@ static const struct schema_key provider_keys[] = {
      .help = "when to [ask the provider to count](holds.md#token-counters) input tokens. `auto`: "
              "`all` if the kind has a counter, otherwise `no`"},
     {PROVIDER(bills_all), BOOL, .flags = SCHEMA_SHARED, .usual = "auto",
-     .help = "the provider bills the full response even if the connection closes early, so the "
-             "edge reads to the end. `auto`: false, but at "
-             "[OpenRouter](../providers/openrouter.md#streams) it depends on the host"},
+     .help =
+         "whether the provider bills the full response even if the connection closes early. "
+         "`auto`: it may, unless it is [known to stop](../providers/costs.md#cancelled-streams)"},
     {PROVIDER(max_output_field), CHOICE(output_fields), .flags = SCHEMA_SHARED, .usual = "by kind",
      .help = "the request field for the output limit"},
     {"id_secret", .flags = INLINE_SECRET | SCHEMA_SIGNS_IDS, .usual = "a random one",

@@ -8,6 +8,7 @@ import test, { after } from 'node:test';
 import { program, temporary } from '../e2e/lib/place.mjs';
 import { Program, run } from '../e2e/lib/process.mjs';
 import { programs } from '../e2e/lib/programs.mjs';
+import { sayThatMocksStop } from '../e2e/lib/stopping.mjs';
 import { Provider } from './lib/provider.mjs';
 import { parse } from './lib/read.mjs';
 import { EDGE_ENV, Run, runFiles } from './lib/run.mjs';
@@ -22,6 +23,7 @@ const rig = {
     ctl: (...args) => call(programs.ctl({ dir }, args)),
     commands: (from) => readFileSync(join(dir, 'commands.jsonl'), 'utf8').split('\n').slice(from, -1).map((line) => JSON.parse(line)),
     async open(prepare) {
+        sayThatMocksStop(join(dir, 'edge-1.conf'));
         const edge = programs.edge({ dir }, 1);
         const solo = new Program(program('holdfast-solo'), [dir, ...edge.args], { env: EDGE_ENV, log: join(dir, 'edge-1.log') });
         try {

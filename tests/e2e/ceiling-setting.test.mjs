@@ -124,7 +124,7 @@ test('status lists the settings of providers that contradict the strict ceiling,
         return reload(cluster.edges.get(1));
     };
     const route = (model, factor) => `[route ${model}]\nprovider = ${provider}\nprice_factor = ${factor}\n`;
-    await configure('trust_zeros = true\nprice_factor = 0.85\nbills_all = false\n', route('flat', '0.5') + route('regional', '1.1'));
+    await configure('trust_zeros = true\nprice_factor = 0.85\n', route('flat', '0.5') + route('regional', '1.1'));
     const lines = await linesOf('ceiling_conflict', 3);
     assert.deepEqual(lines.map(({ subject }) => subject), [`price_factor of flat at ${provider}`, `price_factor of ${provider}`, `trust_zeros of ${provider}`]);
     assert.match(lines[2].advice, /^Remove trust_zeros from the configuration file of the edge \S+, and reload it\.$/);

@@ -28,7 +28,8 @@ static inline struct edge_provider provider_of(const char *kind_name)
                                   .cost_header = cost_header,
                                   .trust_cost = true,
                                   .caps_hosts = kind->chooses_hosts,
-                                  .may_bill_all = kind->chooses_hosts};
+                                  .stopping =
+                                      kind->chooses_hosts ? EDGE_STOPS_BY_HOST : EDGE_STOPS};
 }
 
 /* The input after its selector bytes. */

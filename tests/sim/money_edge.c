@@ -66,8 +66,11 @@ void money_edge_open(void)
     edge.provider = (struct edge_provider){.kind = kind,
                                            .counters = kind->counters,
                                            .counts_text = kind->counters != 0,
-                                           .bills_all = world.vendor == VENDOR_BILLS_ALL,
-                                           .may_bill_all = world.vendor == VENDOR_ROUTER};
+                                           .bills_all = world.vendor == VENDOR_BILLS_ALL};
+    if (world.vendor == VENDOR_BILLS_ALL)
+        edge.provider.stopping = EDGE_MAY_GO_ON;
+    if (world.vendor == VENDOR_ROUTER)
+        edge.provider.stopping = EDGE_STOPS_BY_HOST;
     for (unsigned i = 0; i < TARGETS; i++)
         edge.routes[i] =
             (struct edge_route){.serial = i, .provider = &edge.provider, .reasoning_allowance = -1};
@@ -626,7 +629,7 @@ static void run(struct call *c)
     c->answer.until_ms = world.now_ms;
     if (c->answer.status == 0 && MIN(ms, w->fault_ms) >= w->head_ms) {
         answer_take_head(c);
-        if (c->request.stream && edge.provider.may_bill_all)
+        if (c->request.stream && edge.provider.stopping == EDGE_STOPS_BY_HOST)
             report(c, (struct edge_event){.kind = EDGE_ON_host, .host_cancels = world.stops});
     }
     if (c->answer.is_stream)

@@ -87,7 +87,7 @@ static void write_config(struct rig *rig, const char *extra)
              "[edge]\nlisten = 127.0.0.1:0\n%s\n"
              "[ledger]\ncluster = cluster.conf\nca = ca.crt\ncert = edge.pem\n"
              "[provider mock]\nbase_url = http://127.0.0.1:%u/v1\nidle_timeout_ms = 1500\n"
-             "first_byte_timeout_ms = 3000\n"
+             "first_byte_timeout_ms = 3000\nbills_all = false\n"
              "[provider dead]\nbase_url = http://127.0.0.1:%u/v1\n"
              "[provider greedy]\nbase_url = http://127.0.0.1:%u/v1\nbills_all = true\n"
              "[route tiny]\nprovider = mock\n"

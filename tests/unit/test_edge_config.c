@@ -2,6 +2,7 @@
  * The edge's configuration file: the values read, and the line that each error names.
  */
 #include "edge/base/config.h"
+#include "proto/provider/preset.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -376,6 +377,57 @@ static void F29_mistakes_are_named(void **state)
     }
 }
 
+static enum edge_stopping stopping_at(const char *url, const char *more)
+{
+    char section[256];
+    snprintf(section, sizeof section, "[provider p]\nbase_url = %s\n%s", url, more);
+    struct edge_config *c = load_with("", section);
+    const enum edge_stopping stopping = c->targets.providers[0].stopping;
+    edge_config_free(c);
+    return stopping;
+}
+
+static void F119_a_close_is_trusted_only_where_it_is_known_to_stop_the_provider(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *url, *more;
+        enum edge_stopping expected;
+    } cases[] = {
+        {"https://eu.api.openai.com/v1", "", EDGE_STOPS},
+        {"https://api.openai.com/v1", "kind = other", EDGE_STOPS},
+        {"https://api.openai.com/v1", "bills_all = true", EDGE_MAY_GO_ON},
+        {"https://lab.openai.azure.com/openai/v1", "", EDGE_STOPS},
+        {"https://api.together.ai/v1", "kind = openai", EDGE_STOPS},
+        {"https://api.groq.com/openai/v1", "kind = vllm", EDGE_MAY_GO_ON},
+        {"https://api.groq.com/openai/v1", "bills_all = false", EDGE_STOPS},
+        {"https://bedrock-runtime.us-east-1.amazonaws.com/openai/v1", "", EDGE_MAY_GO_ON},
+        {"https://gateway.example/v1", "kind = anthropic", EDGE_MAY_GO_ON},
+        {"https://gateway.example/v1", "kind = openrouter", EDGE_STOPS_BY_HOST},
+        {"https://api.openai.com.example/v1", "", EDGE_MAY_GO_ON},
+        {"http://127.0.0.1:4000/v1", "", EDGE_MAY_GO_ON},
+        {"http://127.0.0.1:8000/v1", "kind = vllm", EDGE_STOPS_OWN_MODELS},
+        {"http://127.0.0.1:8080/v1", "kind = llamacpp", EDGE_STOPS_OWN_MODELS},
+        {"http://127.0.0.1:11434/v1", "", EDGE_STOPS_OWN_MODELS},
+        {"https://ollama.com/v1", "", EDGE_MAY_GO_ON},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        if (stopping_at(cases[i].url, cases[i].more) != cases[i].expected)
+            fail_msg("%s %s", cases[i].url, cases[i].more);
+    }
+    const char *const trusted =
+        "openai anthropic deepseek xai together fireworks deepinfra cohere openrouter";
+    for (const struct provider_preset *p = provider_presets; p->name != NULL; p++) {
+        if (p->base_url == NULL)
+            continue;
+        const enum edge_stopping found = stopping_at(p->base_url, "");
+        assert_int_equal(found != EDGE_MAY_GO_ON, edge_kind_matches(trusted, p->name));
+    }
+    assert_true(edge_stopping_trusts_host("DeepInfra"));
+    assert_false(edge_stopping_trusts_host("Amazon Bedrock"));
+    assert_false(edge_stopping_trusts_host("Ollama"));
+}
+
 static void auto_is_the_same_as_an_absent_key(void **state)
 {
     (void)state;
@@ -387,7 +439,7 @@ static void auto_is_the_same_as_an_absent_key(void **state)
     assert_int_equal(c->default_max_output, 16384);
     assert_false(c->sets_max_output);
     assert_true(c->client_retries);
-    assert_true(p->may_bill_all);
+    assert_int_equal(p->stopping, EDGE_STOPS_BY_HOST);
     assert_false(p->has_factor);
     assert_int_equal(p->server.patient.first_byte_ms, 900000);
     assert_false(p->server.first_byte_for_whole);
@@ -476,6 +528,7 @@ int main(void)
         cmocka_unit_test(F29_routes_and_providers),
         cmocka_unit_test(F29_mistakes_are_named),
         cmocka_unit_test(F32_a_key_over_plain_http),
+        cmocka_unit_test(F119_a_close_is_trusted_only_where_it_is_known_to_stop_the_provider),
         cmocka_unit_test(auto_is_the_same_as_an_absent_key),
         cmocka_unit_test(a_call_waits_by_default_and_a_chosen_wait_is_the_whole_wait),
         cmocka_unit_test(F84_text_is_counted_by_default_where_the_kind_has_a_counter),

@@ -13,6 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { environment, files, programs } from './programs.mjs';
 import { freePorts, program, temporary, trust } from './place.mjs';
 import { Program, run } from './process.mjs';
+import { sayThatMocksStop } from './stopping.mjs';
 import { until } from './wait.mjs';
 
 /** tests/run sets the variable for a file that shares the cores. A leader that waits for a core then causes no election. */
@@ -123,6 +124,7 @@ export class Cluster {
 
     /** launch: as the constructor's function returns it. */
     async startEdge(n, launch) {
+        sayThatMocksStop(join(this.dir, `edge-${n}.conf`));
         this.edges.set(n, (await this.#spawn(programs.edge(this, n), `edge-${n}`, launch)).started);
     }
 

@@ -54,6 +54,16 @@ static struct section *add_provider(struct sections *all, const char *name, cons
     return s;
 }
 
+/* The edge trusts a server of a known kind to stop at a close, and Ollama's cloud never. For any other
+ * server, only --local-url says that it is the operator's own. */
+static bool is_own_unknown_server(const struct providers *p)
+{
+    for (unsigned i = 0; i < p->n_models; i++)
+        if (provider_is_ollama_cloud(p->one[PROVIDER_LOCAL].url, p->model[i]))
+            return false;
+    return p->server.kind == NULL;
+}
+
 static void add_providers(struct sections *all, const struct providers *p)
 {
     const char *const kinds[PROVIDERS] = {
@@ -65,6 +75,8 @@ static void add_providers(struct sections *all, const struct providers *p)
             add_provider(all, provider_facts[id].preset->name, kinds[id], &p->one[id], p->shares);
         if (id == PROVIDER_LOCAL && p->authorities)
             section_set(s, "ca", "keys/" LOCAL_AUTHORITIES);
+        if (id == PROVIDER_LOCAL && is_own_unknown_server(p))
+            section_set(s, "bills_all", "false");
     }
 }
 

@@ -85,18 +85,24 @@ export class Installation {
         for (const { provider, mockUrl, options = [] } of additions) {
             await this.#price(provider);
             const settings = (provider.settings ?? []).flatMap((setting) => ['--set', setting]);
-            commands.push(machine.ctl('provider', 'add', provider.name, '--preset', provider.name, '--base-url', mockUrl + provider.path,
+            const label = provider.label ?? provider.name;
+            commands.push(machine.ctl('provider', 'add', label, '--preset', provider.name, '--base-url', mockUrl + provider.path,
                 '--key-file', keyFile, ...settings, ...options));
-            const isStored = async () => (await machine.ctl('provider', 'list')).providers.some(({ name }) => name === provider.name);
-            await Promise.race([commands.at(-1), until(`${provider.name} to be stored`, isStored)]);
+            const isStored = async () => (await machine.ctl('provider', 'list')).providers.some(({ name }) => name === label);
+            await Promise.race([commands.at(-1), until(`${label} to be stored`, isStored)]);
         }
         await Promise.all(commands);
     }
 
-    async #price({ models, isPriced }) {
+    /** Runs holdfastctl, and returns what it prints. */
+    ctl(...args) {
+        return this.#machine.ctl(...args);
+    }
+
+    async #price({ models, isPriced, outputPrice = '4' }) {
         for (const model of models) {
             if (!isPriced) {
-                await this.#machine.ctl('price', 'set', model, '--input', '1', '--output', '4');
+                await this.#machine.ctl('price', 'set', model, '--input', '1', '--output', outputPrice);
             }
             this.prices.set(model, (await this.#machine.ctl('price', 'show', model)).points);
         }

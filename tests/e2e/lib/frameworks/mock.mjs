@@ -16,6 +16,7 @@ const JSON_TYPE = { 'content-type': 'application/json' };
  * @typedef {object} Script How the model behaves in a run.
  * @property {number} tokens The length of each answer.
  * @property {number} pace Tokens a second, or Infinity.
+ * @property {boolean} [goesOn] The model finishes a stream whose connection has closed, and bills all of it.
  * @property {number} [breaks] The connection of this call, counted from 1, is dropped after half of the answer.
  * @property {{name: string, inputOf: (step: number) => object}} [tool] The model calls this tool instead of TOOL.
  * @property {number} [steps] The model needs this many calls instead of STEPS.
@@ -136,10 +137,10 @@ export class Mock {
         const call = { ...input, output: 0, isOpen: true, isBroken: false };
         const breaks = run.calls.push(call) === run.breaks;
 
-        // The model stops when a stream is closed, but it finishes a non-streaming response.
+        // The model always finishes a non-streaming response.
         for (const part of stream) {
             call.isBroken = breaks && call.output >= answer.output / 2;
-            if (call.isBroken || (streams && response.closed)) {
+            if (call.isBroken || (streams && response.closed && !run.goesOn)) {
                 call.isOpen = false;
                 return response.destroy();
             }

@@ -18,9 +18,11 @@ import { callsIn, reasonsIn, usageWithFinish, withFields, withTurn } from './qui
  *
  * @typedef {object} Provider
  * @property {string} name The preset of `holdfastctl provider add`.
+ * @property {string} [label] The provider's name, if it is not the preset's.
  * @property {string} path The path of its base URL.
  * @property {string[]} models No two rows may share a name. The cells of the presets use the first one.
  * @property {boolean} [isPriced] The built-in catalogue has their prices. Otherwise the test sets one.
+ * @property {string} [outputPrice] That price of a million output tokens, in dollars.
  * @property {string[]} [settings] They replace what the edge would infer from the provider's real host.
  * @property {import('./apis/common.mjs').Api[]} apis
  * @property {{from: number, billsWrites?: boolean}} [cache] It caches prompts of at least `from` tokens without being asked.
@@ -67,10 +69,13 @@ const OF_MISTRAL = [{
     },
 }];
 
+/** The edge trusts these vendors to stop at a close, but only at their real hosts. */
+const STOPS = ['bills_all=false'];
+
 /** @type {Provider[]} */
 export const PROVIDERS = [
     {
-        name: 'openai', path: '/v1', models: ['gpt-6.3-astra'], isPriced: true, apis: [chat, responses], cache: { from: 1024, billsWrites: true },
+        name: 'openai', path: '/v1', models: ['gpt-6.3-astra'], isPriced: true, settings: STOPS, apis: [chat, responses], cache: { from: 1024, billsWrites: true },
         quirks: [{
             source: "max_tokens in ChatCompletionCreateParams of OpenAI's SDK",
             rejects: ({ body }) => 'max_tokens' in body
@@ -87,7 +92,7 @@ export const PROVIDERS = [
     },
     {
         // At 128,000 tokens, one answer of Opus fits a budget of $5, and one of Fable does not.
-        name: 'anthropic', path: '/v1', models: ['claude-opus-5-6', 'claude-fable-5-2'], isPriced: true, apis: [messages], keepsReasoning: true,
+        name: 'anthropic', path: '/v1', models: ['claude-opus-5-6', 'claude-fable-5-2'], isPriced: true, settings: STOPS, apis: [messages], keepsReasoning: true,
         quirks: [],
     },
     {
@@ -121,10 +126,10 @@ export const PROVIDERS = [
             },
         }],
     },
-    { name: 'azure', path: '/openai/v1', models: ['my-deployment'], apis: [chat, responses], quirks: [] },
+    { name: 'azure', path: '/openai/v1', models: ['my-deployment'], settings: STOPS, apis: [chat, responses], quirks: [] },
     { name: 'bedrock', path: '/openai/v1', models: ['openai.gpt-oss-120b-1:0'], apis: [chat, responses], quirks: [] },
     {
-        name: 'deepseek', path: '/v1', models: ['deepseek-v4-pro'], isPriced: true, apis: [chat, responses],
+        name: 'deepseek', path: '/v1', models: ['deepseek-v4-pro'], isPriced: true, settings: STOPS, apis: [chat, responses],
         quirks: [{
             source: 'https://github.com/MoonshotAI/kimi-cli/issues/2141',
             rejects: withTurn(lacksReasoning, () => invalid(400, 'The `reasoning_content` in the thinking mode must be passed back to the API.')),
@@ -133,7 +138,7 @@ export const PROVIDERS = [
         }],
     },
     { name: 'mistral', path: '/v1', models: ['mistral-medium-latest'], apis: [chat], quirks: OF_MISTRAL },
-    { name: 'xai', path: '/v1', models: ['grok-4.7'], isPriced: true, apis: [chat, responses], quirks: [] },
+    { name: 'xai', path: '/v1', models: ['grok-4.7'], isPriced: true, settings: STOPS, apis: [chat, responses], quirks: [] },
     {
         name: 'dashscope', path: '/compatible-mode/v1', models: ['qwen-plus'], apis: [chat, responses],
         quirks: [{ source: 'recorded pair 11515', alters: reasonsIn('reasoning_content') }],
@@ -153,11 +158,11 @@ export const PROVIDERS = [
         quirks: [{ source: 'recorded pairs 1361 and 3790', alters: reasonsIn('reasoning'), restreams: usageWithFinish }],
     },
     {
-        name: 'together', path: '/v1', models: ['openai/gpt-oss-120b'], apis: [chat],
+        name: 'together', path: '/v1', models: ['openai/gpt-oss-120b'], settings: STOPS, apis: [chat],
         quirks: [{ source: 'recorded pair 12476', alters: reasonsIn('reasoning') }],
     },
     {
-        name: 'fireworks', path: '/inference/v1', models: ['accounts/fireworks/models/gpt-oss-120b'], apis: [chat],
+        name: 'fireworks', path: '/inference/v1', models: ['accounts/fireworks/models/gpt-oss-120b'], settings: STOPS, apis: [chat],
         quirks: [{
             source: 'https://github.com/Portkey-AI/gateway/pull/1727',
             alters(part) {
@@ -197,10 +202,10 @@ export const PROVIDERS = [
             source: 'recorded pairs 11737 and 11757', alters: reasonsIn('reasoning'), restreams: usageWithFinish,
         }],
     },
-    { name: 'deepinfra', path: '/v1/openai', models: ['Qwen/Qwen3-32B'], apis: [chat], quirks: [] },
+    { name: 'deepinfra', path: '/v1/openai', models: ['Qwen/Qwen3-32B'], settings: STOPS, apis: [chat], quirks: [] },
     { name: 'perplexity', path: '/v1', models: ['openai/gpt-5.5'], apis: [responses], quirks: [] },
     {
-        name: 'cohere', path: '/compatibility/v1', models: ['command-a-03-2025'], apis: [chat],
+        name: 'cohere', path: '/compatibility/v1', models: ['command-a-03-2025'], settings: STOPS, apis: [chat],
         quirks: [{
             source: 'https://docs.cohere.com/docs/compatibility-api#unsupported-parameters, https://github.com/davidmigloz/ai_clients_dart/issues/26',
             rejects: withFields(['store'], ([name]) => new Rejection(422, { id: 'e1', message: `unprocessable entity: ${name} is not supported` })),
