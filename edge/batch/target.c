@@ -5,6 +5,7 @@
 #include "edge/batch/job.h"
 
 #include "edge/dialect/allowed.h"
+#include "edge/mirror/factor.h"
 #include "edge/money/floor_row.h"
 #include "edge/target/request.h"
 #include "edge/translate/betas.h"
@@ -54,7 +55,7 @@ static bool find_prices(struct edge_prices *prices, const char *model, struct ba
                         struct edge_error *error)
 {
     const struct edge_price *price =
-        edge_prices_scaled(prices, edge_prices_row(prices, t->route, model), t->route->factor_ppm);
+        edge_route_scaled(prices, t->route, model, edge_prices_row(prices, t->route, model));
     if (price == NULL || edge_prices_need_caps(prices, t->route, model)) {
         edge_prices_refresh(prices); /* for the next try: our copy may be out of date */
         edge_refuse_unpriced(error, model);
@@ -72,7 +73,7 @@ static bool find_prices(struct edge_prices *prices, const char *model, struct ba
     t->max_output = price->max_output;
     /* An account can have the region "us" as its default. The poller then charges that row. */
     const struct edge_price *us = edge_row_joined(prices, price->model, '@', "us");
-    us = edge_prices_scaled(prices, us, t->route->factor_ppm);
+    us = edge_route_scaled(prices, t->route, model, us);
     if (us != NULL && edge_price_blended(us) > edge_price_blended(price))
         price = us;
     for (uint32_t i = 0; i < price->n_points; i++)

@@ -13,13 +13,13 @@ static const struct edge_price *told_row(const struct edge_prices *prices,
                                          const struct edge_provider *provider, const char *told)
 {
     const struct edge_route direct = {.provider = provider};
-    const struct edge_price *row = edge_prices_of(prices, &direct, told);
+    const struct edge_price *row = edge_charged_row(prices, &direct, told);
     if (row != NULL)
         return row;
     char undated[PROTO_NAME_MAX + 1];
     (void)snprintf(undated, sizeof undated, "%.*s", (int)proto_model_undated(proto_str_of(told)).n,
                    told);
-    return edge_prices_of(prices, &direct, undated);
+    return edge_charged_row(prices, &direct, undated);
 }
 
 static bool is_release_of(const char *release, const char *model)
@@ -50,7 +50,7 @@ const struct edge_price *edge_answer_row(const struct edge_prices *prices,
         route->price_model[0] != '\0')
         return NULL;
     const struct edge_price *other = told_row(prices, route->provider, told);
-    const struct edge_price *row = other != NULL ? edge_prices_of(prices, route, model) : NULL;
+    const struct edge_price *row = other != NULL ? edge_charged_row(prices, route, model) : NULL;
     if (row == NULL)
         return other;
     /* Rows of one model often differ in what they leave out, so only input and output decide. */

@@ -3,7 +3,6 @@
 
 #include "edge/target/path.h"
 #include "proto/base/format.h"
-#include "proto/regional_models.h"
 
 #include <fnmatch.h>
 #include <stdio.h>
@@ -109,62 +108,9 @@ static void check_alias(const struct edge_prices *prices, const struct edge_targ
     }
 }
 
-static bool is_govcloud(const struct edge_route *route)
-{
-    return route->provider->kind->layout == EDGE_LAYOUT_BEDROCK &&
-           (strstr(route->provider->server.base_url, "us-gov") != NULL ||
-            strstr(edge_route_model(route, route->model), "us-gov") != NULL);
-}
-
 static bool matches(const char *pattern, const char *name)
 {
     return fnmatch(pattern, name, FNM_EXTMATCH) == 0;
-}
-
-/* Names the models of this route that cost 10 % more than at the global endpoint. NULL: none do. */
-static const char *regional_models(const struct edge_route *route)
-{
-    static const char older[] = "*claude-@([23v]*|instant*|*-4|*-4@*|*-4-2025*|*-4-[01]?([-@]*))";
-    const struct edge_provider *provider = route->provider;
-    const char *model = edge_route_model(route, route->model), *url = provider->server.base_url;
-    if (matches("*://+([a-z]).api.openai.com?([:/]*)", url))
-        return matches(PROTO_REGIONAL_AT_OPENAI, model) ? "GPT-5.4 and later" : NULL;
-    if (!provider->kind->regions_cost_more || strstr(url, "/locations/global") != NULL ||
-        strstr(model, "global.") != NULL || matches(older, model))
-        return NULL;
-    if (strstr(model, "claude") != NULL ||
-        (provider->dialects != 0 && edge_provider_speaks(provider, "/messages")))
-        return "Claude 4.5 and later";
-    if (provider->kind->layout == EDGE_LAYOUT_VERTEX)
-        return matches(PROTO_REGIONAL_AT_VERTEX, model) ? "Gemini 3 and later" : NULL;
-    if (strcmp(model, "*") == 0 || matches(PROTO_REGIONAL_AT_BEDROCK, model))
-        return "GPT";
-    return NULL;
-}
-
-/* GovCloud costs more for every model. */
-static bool is_regional(const struct edge_route *route)
-{
-    return !route->has_factor && (is_govcloud(route) || regional_models(route) != NULL);
-}
-
-/* A region's row is that of a profile such as us.anthropic.NAME, or the operator's PROVIDER/NAME. */
-static void check_region(const struct edge_prices *prices, const struct edge_route *route)
-{
-    const struct edge_price *row =
-        prices != NULL ? edge_prices_row(prices, route, route->model) : NULL;
-    const char *name = row != NULL ? row->model : route->model;
-    const bool gov = is_govcloud(route);
-    const char *priced =
-        gov ? "@(*us-gov*|*/*)"
-            : "@(!(global).@(anthropic|openai).*|!(vertex_ai|gemini|google|openai)/*)";
-    if (!matches(priced, name))
-        warn("[route %s] at [provider %s]: %s%s. Set price_factor = %s, or 1 if the catalogue has "
-             "your price",
-             route->model, route->provider->name,
-             gov ? "GovCloud costs 20 % more than the global endpoint"
-                 : "a regional endpoint costs 10 % more for ",
-             gov ? "" : regional_models(route), gov ? "1.2" : "1.1");
 }
 
 bool edge_local_price_is_misplaced(const struct edge_route *route)
@@ -186,7 +132,7 @@ bool edge_spelling_matters(const struct edge_targets *targets)
 {
     for (const struct edge_route *r = targets->routes; r < targets->routes + targets->n_routes; r++)
         if (strcmp(r->model, "*") != 0 || r->upstream_model[0] != '\0' ||
-            r->price_model[0] != '\0' || is_regional(r) ||
+            r->price_model[0] != '\0' ||
             strpbrk(r->provider->name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != NULL)
             return true;
     return targets->n_aliases > 0;
@@ -201,8 +147,6 @@ void edge_spelling_warn(const struct edge_prices *prices, const struct edge_targ
         if (refusal != NULL)
             warn("[route %s] at [provider %s]: %s is not served: %s", route->model,
                  route->provider->name, model, refusal);
-        else if (is_regional(route))
-            check_region(prices, route);
         if (edge_local_price_is_misplaced(route))
             warn("[route %s] at [provider %s]: " EDGE_LOCAL_PRICE_WARNING, route->model,
                  route->provider->name);

@@ -8,12 +8,11 @@
 #include "edge/mirror/prices.h"
 
 /* Returns whether edge_spelling_warn has anything to check. That is so if the configuration names a
- * model, an alias, a regional endpoint, or a provider with a capital letter in its name. */
+ * model, an alias, or a provider with a capital letter in its name. */
 bool edge_spelling_matters(const struct edge_targets *targets);
 /* Warns of each configured name that differs only in case from a name in the catalogue. Also warns
  * of each setting `price_model` whose value is not in the catalogue, of a model that is not served,
- * of a regional endpoint without a price, and of a misplaced local price. If `prices` is NULL, only
- * the last three are checked.
+ * and of a misplaced local price. If `prices` is NULL, only the last two are checked.
  * Like other configuration warnings, these go to stderr or to the log (base_conf_tell). */
 void edge_spelling_warn(const struct edge_prices *prices, const struct edge_targets *targets);
 

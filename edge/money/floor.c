@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/money/floor.h"
 
+#include "edge/mirror/factor.h"
 #include "edge/money/region.h"
 #include "edge/money/reported.h"
 #include "proto/base/str.h"
@@ -16,6 +17,11 @@ static struct edge_floor_calls calls_of(const struct edge_try *t)
                                      .model = t->call->model,
                                      .caller = t->caller,
                                      .now_ms = t->now_ms};
+}
+
+static uint32_t factor_of(const struct edge_try *t, const struct edge_price *row)
+{
+    return edge_route_factor(t->prices, t->route, t->call->model, row->model);
 }
 
 /* Fills `copy` with the name and limits of `price`, and the points of `row` times a factor. */
@@ -75,7 +81,7 @@ bool edge_floor_hold(const struct edge_try *t, struct edge_bound *b, const struc
     if (!b->has_floor)
         return true;
     struct edge_price_copy floor;
-    if (!copy_floor(t, price, row, t->route->factor_ppm, &floor))
+    if (!copy_floor(t, price, row, factor_of(t, row), &floor))
         return false;
     borrow_searches(price, &floor);
     const struct edge_cover own = b->cover;
@@ -125,7 +131,7 @@ int64_t edge_floor_units_cost(const struct edge_try *t, const struct edge_answer
     if (row == NULL || !is_above_own_row(t, row, units))
         return edge_units_cost(price, class, units);
     const char *region = a->meter->usage.region;
-    uint32_t factor_ppm = t->route->factor_ppm;
+    uint32_t factor_ppm = factor_of(t, row);
     if (!edge_region_is_in(region, proto_str_of(price->model)))
         factor_ppm = edge_region_factor(region, factor_ppm);
     struct edge_price_copy floor;

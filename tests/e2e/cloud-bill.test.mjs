@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What tests/cases/cloud-bill.case and parameters.case cannot show: batches, --check and the log.
+// What tests/cases/cloud-bill.case and parameters.case cannot show: batches and --check.
 // No provider is called at the addresses that --check reads.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
@@ -11,25 +11,18 @@ import { toFile } from 'openai';
 import { AS_BILLED, Batches, INPUT, OUTPUT } from './lib/batches.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { Tenant, dollars, priced, readLog } from './lib/tenant.mjs';
+import { Tenant, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const CHAT = '/v1/chat/completions';
-const vertex = (location, more = '') => `kind = vertex\ndialects = messages\nbase_url = http://127.0.0.1:1/v1/projects/p/locations/${location}\n${more}`;
 const BEDROCK = 'kind = bedrock\nbase_url = http://127.0.0.1:1/anthropic/v1\n';
-const price = (input) => priced({ input_cost_per_token: dollars(input), output_cost_per_token: dollars(5 * input) });
 const rig = await Batches.start({ after }, {
     nodes: 1, edges: 1, provider: 'kind = azure\n',
-    models: {
-        'claude-sonnet-4-5': price(3000), 'us.anthropic.claude-sonnet-4-5-20250929-v1:0': price(3300),
-        'anthropic.claude-sonnet-4-5-20250929-v1:0': price(3000), 'europe/claude-sonnet-4-5': price(3300), fast: AS_BILLED,
-        'us-gov.anthropic.claude-opus-4-8': price(6000),
-    },
+    models: { fast: AS_BILLED },
     prepare: ({ dir }) => appendFileSync(join(dir, 'edge-1.conf'), `
 [route careful]\nprovider = mock\nupstream_model = tiny\ndrop_parameters = top_p
 parameters = {"reasoning_effort":"high","max_tokens":9000,"service_tier":"priority"}
-[route fast]\nprovider = mock\nparameters = {"speed":"fast"}
-[provider belgium]\n${vertex('europe-west1')}[route claude-*]\nprovider = belgium\n`),
+[route fast]\nprovider = mock\nparameters = {"speed":"fast"}\n`),
 });
 const { cluster } = rig;
 
@@ -91,65 +84,21 @@ test('a batch is charged for the lines that Azure\'s filter refuses, and its err
     await assert.rejects(openai.batches.cancel(id), /Not in projects\/\*{6}$/);
 });
 
-const base = readFileSync(join(cluster.dir, 'edge-1.conf'), 'utf8').replace(/\[provider belgium\][^]*?provider = belgium\n/, '');
+const base = readFileSync(join(cluster.dir, 'edge-1.conf'), 'utf8');
 function check(sections) {
     const conf = join(cluster.dir, 'test.conf');
     writeFileSync(conf, `${base}\n${sections}\n`);
     return run(program('holdfast-edge'), ['--config', conf, '--check'], { env: cluster.env, check: false });
 }
 
-test('--check and the log name price_factor for Claude in a region, unless the region has a price', async () => {
-    const providers = {
-        europe: vertex('europe-west1'), eu: vertex('eu'), world: vertex('global'), agreed: vertex('eu', 'price_factor = 1\n'), aws: BEDROCK,
-        google: vertex('eu').replace('dialects = messages\n', ''), open: BEDROCK.replace('anthropic', 'openai'),
-    };
-    const routes = [
-        [true, 'claude-sonnet-4-5', 'eu', 'upstream_model = claude-sonnet-4-5@20250929'],
-        [false, 'claude-sonnet-4-5', 'europe'],
-        [false, 'claude-sonnet-4-5', 'world'],
-        [false, 'claude-sonnet-4-5', 'agreed'],
-        [false, 'claude-opus-4-5', 'eu', 'price_factor = 1.1'],
-        [false, 'claude-opus-4-1@20250805', 'eu'],
-        [false, 'claude-sonnet-4@20250514', 'eu'],
-        [false, 'claude-3-5-haiku', 'eu'],
-        [false, 'gemini-2.5-pro', 'google'],
-        [false, 'openai.gpt-oss-120b', 'open'],
-        [true, 'claude-haiku-*', 'eu'],
-        [true, '*', 'eu'],
-        [true, 'named', 'aws', 'upstream_model = us.anthropic.claude-sonnet-4-5-20250929-v1:0\nprice_model = claude-sonnet-4-5'],
-        [true, 'anthropic.claude-sonnet-4-5-20250929-v1:0', 'aws'],
-        [false, 'us.anthropic.claude-sonnet-4-5-20250929-v1:0', 'aws'],
-        [false, 'us.anthropic.*', 'aws'],
-        [false, 'global.anthropic.claude-sonnet-4-6', 'aws'],
-        [false, 'us.anthropic.claude-sonnet-4-20250514-v1:0', 'aws'],
-    ];
+test('--check names a model that Bedrock does not serve', async () => {
+    const providers = { aws: BEDROCK, open: BEDROCK.replace('/anthropic', '/openai') };
+    const routes = [['nova', 'aws', 'upstream_model = us.amazon.nova-pro-v1:0'], ['meta.llama3-70b', 'open'], ['openai.gpt-oss-120b', 'open'], ['eu.*', 'aws']];
     const { status, stderr } = await check([...Object.entries(providers).map(([name, keys]) => `[provider ${name}]\n${keys}`),
-        ...routes.map(([, model, provider, more = '']) => `[target ${model} ${provider}]\n${more}`)].join('\n'));
+        ...routes.map(([model, provider, more = '']) => `[target ${model} ${provider}]\n${more}`)].join('\n'));
     assert.equal(status, 0, stderr);
-    const warned = [...stderr.matchAll(/\[route (\S+)\] at \[provider (\S+)\]: .*price_factor = 1\.1/g)].map((match) => `${match[1]} ${match[2]}`);
-    assert.deepEqual(warned.sort(), routes.filter(([warns]) => warns).map(([, model, provider]) => `${model} ${provider}`).sort());
-    await until('the warning', () => /config_warning.*belgium.*price_factor/.test(readFileSync(join(cluster.dir, 'edge-1.log'), 'utf8')));
-});
-
-test('--check names the factor of GovCloud, and a model that is not served', async () => {
-    const providers = { aws: BEDROCK, gov: BEDROCK.replace('/anthropic', '/us-gov-west-1/anthropic'),
-        open: BEDROCK.replace('/anthropic', '/us-gov-west-1/openai') };
-    const routes = [
-        ['1.2', 'claude-sonnet-4-5', 'aws', 'upstream_model = us-gov.anthropic.claude-sonnet-4-5-20250929-v1:0'],
-        ['1.2', 'anthropic.claude-3-haiku-20240307-v1:0', 'gov'],
-        ['1.2', 'us.anthropic.claude-sonnet-4-5-20250929-v1:0', 'gov'],
-        ['1.2', 'openai.gpt-oss-120b', 'open'],
-        [null, 'us-gov.anthropic.claude-opus-4-8', 'gov'],
-        [null, 'claude-opus-4-5', 'gov', 'price_factor = 1.2'],
-        ['not served', 'nova', 'aws', 'upstream_model = us.amazon.nova-pro-v1:0'],
-        ['not served', 'meta.llama3-70b', 'open'],
-        ['1.1', 'eu.*', 'aws'],
-    ];
-    const { status, stderr } = await check([...Object.entries(providers).map(([name, keys]) => `[provider ${name}]\n${keys}`),
-        ...routes.map(([, model, provider, more = '']) => `[target ${model} ${provider}]\n${more}`)].join('\n'));
-    assert.equal(status, 0, stderr);
-    const warned = [...stderr.matchAll(/\[route (\S+)\] at \[provider \S+\]: .*?(1\.[12]|not served)/g)].map((match) => `${match[1]} ${match[2]}`);
-    assert.deepEqual(warned.sort(), routes.filter(([warning]) => warning).map(([warning, model]) => `${model} ${warning}`).sort());
+    const warned = [...stderr.matchAll(/\[route (\S+)\] at \[provider \S+\]: .*not served/g)].map((match) => match[1]);
+    assert.deepEqual(warned.sort(), ['meta.llama3-70b', 'nova']);
 });
 
 test('wrong parameters are refused with their line and cause', async () => {

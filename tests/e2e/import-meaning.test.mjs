@@ -24,7 +24,7 @@ const PROFILE = 'arn:aws:bedrock:us-east-2:123456789012:application-inference-pr
 // `has` and `lacks` are compared with the sections; `note` and `refuse` with the rows of that verdict.
 const KINDS = {
     bedrock_serves_each_claude: [
-        [AWS, { has: /anthropic\/v1\n[^]*upstream_model = us\.anthropic\.claude-sonnet-4-6\nprice_model = claude-sonnet-4-6\nprice_factor = 1\.1\n/ }],
+        [AWS, { has: /anthropic\/v1\n[^]*upstream_model = us\.anthropic\.claude-sonnet-4-6\nprice_model = claude-sonnet-4-6\n/ }],
         [{ model: 'bedrock/converse/anthropic.claude-sonnet-4-6', model_id: PROFILE }, { has: /runtime\.us-east-2[^]*= arn:.*\nprice_model = claude-sonnet-4-6/ },
             { env: { AWS_REGION: 'eu-west-1' } }],
         [{ ...AWS, api_base: HOST, aws_bedrock_runtime_endpoint: HOST }, { refuse: /remove one/ }],
@@ -88,26 +88,15 @@ const KINDS = {
         [{ model: 'gpt-4o' }, { refuse: /^api_base: write it into each entry/ }, { litellm_settings: { api_base: HOST } }],
         [{ model: 'gpt-4o' }, { refuse: /USE_LITELLM_PROXY/ }, { env: { USE_LITELLM_PROXY: 'True' } }],
         [{ ...OWN, model: 'openai/x', api_base: `${HOST}/${'a/'.repeat(100_000)}` }, { refuse: /too long/ }]],
-    a_regional_claude_costs_a_tenth_more: [
-        ...[['eu', 'claude-opus-4-8'], ['us-east5', 'claude-sonnet-4-5@20250929']].map(([place, model]) =>
-            [{ ...VERTEX, vertex_location: place, model: `vertex_ai/${model}` }, { has: /price_factor = 1\.1\n/ }]),
-        ...[['global', 'claude-opus-4-8'], ['us-east5', 'claude-sonnet-4@20250514'], ['us-east5', 'claude-3-5-haiku@20241022'], ['eu', 'gemini-2.5-flash']]
-            .map(([place, model]) => [{ ...VERTEX, vertex_location: place, model: `vertex_ai/${model}` }, { lacks: /price_factor/ }]),
-        [{ ...AWS, model: 'bedrock/global.anthropic.claude-opus-4-8' }, { lacks: /price_factor/ }],
-        [{ ...AWS, input_cost_per_token: 1e-6, output_cost_per_token: 1e-6 }, { has: /price_factor = 1\n/ }]],
-    so_do_a_regional_gemini_and_gpt: [
-        ...[{ ...VERTEX, vertex_location: 'eu', model: 'vertex_ai/gemini-3.5-flash' }, { ...AWS, model: 'bedrock/openai.gpt-5.5' },
-            { model: 'gpt-5.5', api_base: 'https://eu.api.openai.com/v1' }].map((params) => [params, { has: /price_factor = 1\.1\n/ }]),
-        ...[{ ...VERTEX, model: 'vertex_ai/gemini-3.5-flash' }, { ...AWS, model: 'bedrock/openai.gpt-oss-120b-1:0' }, { model: 'gpt-5.5' },
-            { model: 'gpt-4o', api_base: 'https://eu.api.openai.com/v1' }].map((params) => [params, { lacks: /price_factor/ }])],
+    the_edge_adds_a_regional_surcharge_except_to_an_own_price: [
+        { ...VERTEX, vertex_location: 'eu', model: 'vertex_ai/claude-opus-4-8' }, AWS, { model: `bedrock/us-gov.${SONNET}`, aws_region_name: 'us-gov-west-1' },
+        { model: 'gpt-5.5', api_base: 'https://eu.api.openai.com/v1' },
+    ].flatMap((params) => [[params, { lacks: /price_factor/ }],
+        [{ ...params, input_cost_per_token: 1e-6, output_cost_per_token: 1e-6 }, { has: /price_factor = 1\n/ }]]),
     a_number_is_a_number_however_it_is_written: [
         [{ model: 'gpt-4o', temperature: '0.5', logprobs: 'true', stop: '1', extra_body: { max_tokens: '10.0' } },
             { has: /parameters = {"temperature":0\.5,"logprobs":true,"stop":"1","max_tokens":10}\n/ }],
         [{ model: 'gpt-4o', temperature: '0,5' }, { note: /temperature is text/ }]],
-    govcloud_costs_a_fifth_more: [
-        ...[`us-gov.${SONNET}`, SONNET, 'anthropic.claude-3-haiku-20240307-v1:0', 'openai.gpt-oss-120b-1:0']
-            .map((model) => [{ model: `bedrock/${model}`, aws_region_name: 'us-gov-west-1' }, { has: /price_factor = 1\.2\n/ }]),
-        [{ model: `bedrock/us-gov.${SONNET}`, aws_region_name: 'us-gov-west-1', ...OWN }, { has: /price_factor = 1\.2\n/ }]],
     claude_thinks_as_in_litellm: [
         ...[['high', 4096], ['medium', 2048], ['minimal', 1024]].map(([effort, budget]) => [{ ...AWS, model: `bedrock/us.${SONNET}`, reasoning_effort: effort },
             { has: new RegExp(`parameters = {"thinking":{"type":"enabled","budget_tokens":${budget}}}\n`), note: /client's own reasoning_effort/ }]),

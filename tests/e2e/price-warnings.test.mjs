@@ -43,22 +43,6 @@ test('F61_a_second_setup_prints_the_lines_of_a_provider_once', async () => {
     assert.match(stdout, /--openai-key-file: see --openai-url/);
 });
 
-test('F61_a_regional_endpoint_without_its_factor_is_named', async () => {
-    const vertex = (place) => `https://aiplatform.googleapis.com/v1/projects/a/locations/${place}`;
-    const places = [
-        ['https://eu.api.openai.com/v1', ['gpt-5.4', 'gpt-6-sol', 'gpt-*'], ['gpt-4o', 'gpt-5-mini']],
-        ['https://api.openai.com/v1', [], ['gpt-5.5']],
-        ['https://us.api.openai.com/v1\nprice_factor = 1.1', [], ['gpt-6-luna']],
-        [vertex('eu'), ['gemini-3.5-flash', 'gemini-*', 'claude-sonnet-4-6'], ['gemini-2.5-flash']],
-        [vertex('global'), [], ['gemini-4-neon']],
-        ['https://bedrock-runtime.us-east-1.amazonaws.com/openai/v1', ['openai.gpt-5.5', 'us.openai.gpt-6-sol'], ['openai.gpt-oss-120b', 'global.openai.gpt-6-sol']],
-    ];
-    const said = await check(first + places.map(([url, more, same], i) => `\n[provider p${i}]\nbase_url = ${url}\napi_key_file = keys/openai\n${
-        [...more, ...same].map((model) => `[route ${model}]\nprovider = p${i}\nprice_model = gpt-4o\n`).join('')}`).join(''));
-    const named = [...said.matchAll(/\[route (\S+)].*Set price_factor = 1\.1/g)].map(([, model]) => model);
-    assert.deepEqual(named.toSorted(), places.flatMap(([, more]) => more).toSorted(), said);
-});
-
 test('F61_a_limit_that_is_no_number_is_named', async () => {
     writeFileSync(m.file('map.json'), JSON.stringify({ odd: { input_cost_per_token: 1e-6, output_cost_per_token: 1e-6, max_output_tokens: 'n/a' } }));
     assert.match(String((await m.ctl('price', 'import', '--merge', m.file('map.json'))).warnings), /max_output_tokens of odd is no number/);

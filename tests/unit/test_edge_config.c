@@ -2,6 +2,7 @@
  * The edge's configuration file: the values read, and the line that each error names.
  */
 #include "edge/base/config.h"
+#include "edge/mirror/factor.h"
 #include "proto/provider/preset.h"
 
 #include <setjmp.h>
@@ -428,6 +429,29 @@ static void F119_a_close_is_trusted_only_where_it_is_known_to_stop_the_provider(
     assert_false(edge_stopping_trusts_host("Ollama"));
 }
 
+/* tests/cases/regions.case has the providers that need no real host name. */
+static void F119_a_regional_host_of_openai_adds_its_surcharge(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *host, *model;
+        uint32_t factor_ppm;
+    } cases[] = {{"eu.api", "gpt-5.4", 1100000},
+                 {"us.api", "gpt-6-sol", 1100000},
+                 {"eu.api", "gpt-5-mini", 0},
+                 {"api", "gpt-5.5", 0}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        char section[128];
+        snprintf(section, sizeof section, "[provider p]\nbase_url = https://%s.openai.com/v1",
+                 cases[i].host);
+        struct edge_config *c = load_with("", section);
+        const char *model = cases[i].model;
+        assert_int_equal(edge_route_factor(NULL, &c->targets.routes[0], model, model),
+                         cases[i].factor_ppm);
+        edge_config_free(c);
+    }
+}
+
 static void auto_is_the_same_as_an_absent_key(void **state)
 {
     (void)state;
@@ -529,6 +553,7 @@ int main(void)
         cmocka_unit_test(F29_mistakes_are_named),
         cmocka_unit_test(F32_a_key_over_plain_http),
         cmocka_unit_test(F119_a_close_is_trusted_only_where_it_is_known_to_stop_the_provider),
+        cmocka_unit_test(F119_a_regional_host_of_openai_adds_its_surcharge),
         cmocka_unit_test(auto_is_the_same_as_an_absent_key),
         cmocka_unit_test(a_call_waits_by_default_and_a_chosen_wait_is_the_whole_wait),
         cmocka_unit_test(F84_text_is_counted_by_default_where_the_kind_has_a_counter),

@@ -2,6 +2,7 @@
 #include "edge/batch/poller/job.h"
 
 #include "edge/dialect/json.h"
+#include "edge/mirror/factor.h"
 #include "edge/money/floor_row.h"
 #include "edge/target/request.h"
 #include "proto/base/clock.h"
@@ -168,7 +169,7 @@ static const struct edge_route *find_route(const struct poller_job *j, const cha
         const struct edge_price *row = edge_prices_row(ctx->prices, r, model);
         if (strcmp(r->provider->name, j->provider->name) == 0 && row != NULL &&
             proto_str_eq(proto_str_of(row->model), j->row.price) &&
-            r->factor_ppm == j->row.factor_ppm)
+            edge_route_factor(ctx->prices, r, model, row->model) == j->row.factor_ppm)
             return r;
     }
     return NULL;

@@ -5,7 +5,6 @@
 #include "tools/ctl/litellm/config.h"
 
 #include "proto/bedrock_models.h"
-#include "proto/regional_models.h"
 
 #include <stdlib.h>
 
@@ -105,36 +104,11 @@ static const char *regional_row(struct config *k, const struct config_deployment
     return prices_find(k->catalogue, proto_str_of(name)) ? name : NULL;
 }
 
-/* Whether the model costs 10 % more at this provider than at the global endpoint. */
-static bool is_regional(const struct config_deployment *d, const char *model)
+/* Returns whether the edge may add a regional surcharge to the prices of this deployment. */
+static bool has_regions(const struct config_deployment *d)
 {
-    if (config_is(d, "base_url", "*/locations/global"))
-        return false;
-    if (config_is(d, "kind", "@(bedrock|vertex)") && config_is(d, "dialects", "messages"))
-        return !tree_matches(
-            model, "*@(global.*|claude-@([23v]|instant)*|claude-+([a-z])-4?(-[01])?([@]*|-20*))");
-    if (config_is(d, "kind", "vertex"))
-        return tree_matches(model, PROTO_REGIONAL_AT_VERTEX);
-    if (config_is(d, "kind", "bedrock"))
-        return tree_matches(model, PROTO_REGIONAL_AT_BEDROCK);
-    return config_is(d, "base_url", "*.api.openai.com/*") &&
-           tree_matches(model, PROTO_REGIONAL_AT_OPENAI);
-}
-
-/* Returns the target's price_factor, or NULL. In GovCloud, every model costs 20 % more. The row of a
- * region includes that region's share. */
-static const char *factor_of(const struct config_target *t)
-{
-    const char *model = strchr(t->from->named, '*') ? t->model : t->from->named;
-    const char *row = t->priced_by ? t->priced_by : t->model;
-    const bool regional = is_regional(t->from, model);
-    const bool included =
-        tree_matches(row, "@(?(*/)!(global|*[/.]*).@(anthropic|openai).*|bedrock/*/*)");
-    if (same(t->from->family, "bedrock") && !strstr(row, "us-gov") &&
-        (config_is(t->from, "base_url", "*us-gov*") ||
-         config_is(t->from, "aws_region", "us-gov*") || strstr(t->model, "us-gov")))
-        return regional && included ? "1.091" : "1.2";
-    return regional && !included ? "1.1" : NULL;
+    return config_is(d, "kind", "@(bedrock|vertex)") ||
+           config_is(d, "base_url", "*.api.openai.com/*");
 }
 
 /* price_model is written only where the edge would take another row than LiteLLM. Without it, keys
@@ -400,8 +374,9 @@ static void add_section(struct config *k, const struct config_target *t, bool fi
     if (!same(t->model, t->group))
         section_set(s, "upstream_model", t->model);
     section_set(s, "price_model", t->price_model);
-    if (factor_of(t)) /* The prices that config.yaml sets are charged as they are. */
-        section_set(s, "price_factor", t->from->own_price ? "1" : factor_of(t));
+    /* The prices that config.yaml sets are charged as they are. */
+    if (t->from->own_price && has_regions(t->from))
+        section_set(s, "price_factor", "1");
     section_set(s, "parameters", t->from->parameters);
     section_set(s, "drop_parameters", t->from->drop_parameters);
     if (t->priority != 1)
