@@ -46,12 +46,12 @@ static bool may_exceed_default(const struct edge_try *t)
     if (!t->strict_ceiling)
         return is_one_stream || !provider->kind->counts_bound;
     const bool is_stored = t->call->stores && !edge_try_is_translated(t);
-    return is_one_stream && !is_stored && !provider->bills_all;
+    return is_one_stream && !is_stored && !has_other_models(t) && !provider->bills_all;
 }
 
 static bool has_optional_part(const struct edge_try *t)
 {
-    if (grows(t) || !can_set_bound(t->call) || has_other_models(t))
+    if (grows(t) || !can_set_bound(t->call))
         return false;
     if (t->call->max_output > 0)
         return t->call->max_output > EDGE_MINIMUM_OUTPUT;
@@ -167,7 +167,7 @@ void edge_limit_take(struct edge_bound *b, int64_t nanos)
     b->amount_nanos = nanos;
 }
 
-/* The rounds of hosted tools depend on the bound, so such a call is always fitted again. */
+/* What hosted tools and other models can write depends on the bound, so such a call is fitted again. */
 bool edge_limit_apply(struct edge_bound *b, const struct edge_call *call)
 {
     struct edge_optional *part = &b->optional;
@@ -178,7 +178,8 @@ bool edge_limit_apply(struct edge_bound *b, const struct edge_call *call)
         return false;
     if (part->tokens == part->minimum)
         return true;
-    if (call->parts.hosted > 0 || part->cover.most_nanos > b->amount_nanos)
+    if (call->parts.hosted > 0 || call->parts.n_others > 0 ||
+        part->cover.most_nanos > b->amount_nanos)
         return false;
     set_bound(b, part->tokens);
     b->allowed_output = part->allowed_output;

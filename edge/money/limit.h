@@ -15,7 +15,6 @@
  * Some calls have no optional part:
  *
  *   - A call without a price holds a guess, whatever its bound is.
- *   - The budgets of fallback and tool models would not hold their share of it.
  *   - Azure and Bedrock count a bound against a quota, so only a stream goes beyond the default there.
  *   - Under the strict ceiling, a break costs the whole hold. So only a plain stream goes beyond the
  *     default, and within a smaller share of the money.
