@@ -169,14 +169,33 @@ static void put_start(struct proto_text *t, const struct edge_call *call,
                       "\"usage\":{\"input_tokens\":0,\"output_tokens\":0}}}\n\n");
 }
 
+/* No block of the provider has this index, and one of those may still be open. */
+static void put_last_block(struct proto_text *t)
+{
+    proto_text_put(t, "event: content_block_start\ndata: {\"type\":\"content_block_start\","
+                      "\"index\":9999,\"content_block\":{\"type\":\"text\",\"text\":\"\"}}\n\n"
+                      "event: content_block_delta\ndata: {\"type\":\"content_block_delta\","
+                      "\"index\":9999,\"delta\":{\"type\":\"text_delta\","
+                      "\"text\":\"[The gateway ended this answer early.]\"}}\n\n"
+                      "event: content_block_stop\ndata: {\"type\":\"content_block_stop\","
+                      "\"index\":9999}\n\n");
+}
+
 size_t edge_anthropic_cut(const struct edge_call *call, const struct edge_cut *cut, char *out,
                           size_t cap)
 {
     struct proto_text t = proto_text_over(out, cap);
-    if (cut->error->ceiling != EDGE_CEILING_guardrail || cut->error->status != 400)
-        return edge_error_event(cut->error, "event: error\n", edge_anthropic_error, out, cap);
-    if (cut->first)
+    const bool is_refusal =
+        cut->error->ceiling == EDGE_CEILING_guardrail && cut->error->status == 400;
+    if (cut->first && (is_refusal || cut->after_block))
         put_start(&t, call, cut);
+    if (cut->after_block)
+        put_last_block(&t);
+    if (!is_refusal) {
+        const size_t n = edge_error_event(cut->error, "event: error\n", edge_anthropic_error,
+                                          out + t.n, cap - t.n);
+        return t.full || n == 0 ? 0 : t.n + n;
+    }
     proto_text_put(&t, "event: message_delta\ndata: {\"type\":\"message_delta\",\"delta\":{"
                        "\"stop_reason\":\"refusal\",\"stop_sequence\":null},"
                        "\"usage\":{\"output_tokens\":0}}\n\n"

@@ -254,15 +254,28 @@ struct edge_cost_member {
     } kind;
 };
 
+/* The code of an answer that has reached a bound which the edge has set. */
+#define EDGE_OUTPUT_LIMIT_CODE "output_limit_reached"
+
 /* Why a stream ends early. */
 struct edge_cut {
     const char *id; /* of the hold */
     int64_t created_s;
     const struct edge_error *error;
-    bool broken;    /* the provider's stream broke off */
-    bool may_retry; /* the client may repeat the call */
-    bool first;     /* the client has had no event */
+    const struct edge_usage *usage; /* the provider's last report; NULL: it is not final */
+    bool broken;                    /* the provider's stream broke off */
+    bool at_limit;                  /* the answer has exceeded a bound that the client expects */
+    bool may_retry;                 /* the client may repeat the call */
+    bool first;                     /* the client has had no event */
+    bool after_block;               /* in Messages, a complete block of text precedes the error */
 };
+
+/* Returns whether the stream ends with an error even in an API that has a finish reason for a length
+ * or a filter. */
+static inline bool edge_cut_is_error(const struct edge_cut *cut)
+{
+    return cut->broken || !(cut->at_limit || cut->error->ceiling == EDGE_CEILING_guardrail);
+}
 
 /* What is not billed as text. A model has a price for its pieces, or for their tokens. */
 struct edge_media {

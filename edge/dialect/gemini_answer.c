@@ -268,7 +268,7 @@ size_t edge_gemini_cut(const struct edge_call *call, const struct edge_cut *cut,
     struct proto_text t = proto_text_over(out, cap);
     const struct edge_error *error = cut->error;
     (void)call;
-    if (cut->broken || error->nm_exact)
+    if (edge_cut_is_error(cut))
         return edge_error_event(error, "", edge_gemini_error, out, cap);
     proto_text_put(&t, "data: {\"candidates\":[{\"content\":{\"role\":\"model\",\"parts\":["
                        "{\"text\":\"\"}]},\"index\":0,\"finishReason\":");

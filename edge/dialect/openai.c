@@ -295,8 +295,8 @@ size_t edge_openai_cut(const struct edge_call *call, const char *object, const c
                        const struct edge_cut *cut, char *out, size_t cap)
 {
     struct proto_text t = proto_text_over(out, cap);
-    /* Such a client waits for an error. [DONE] would tell some clients that the answer is whole. */
-    if (cut->broken || cut->error->nm_exact)
+    /* [DONE] would tell some clients that the answer is whole. */
+    if (edge_cut_is_error(cut))
         return edge_error_event(cut->error, "", edge_openai_error, out, cap);
     proto_text_put(&t, "data: {\"id\":");
     proto_text_json(&t, proto_str_of(cut->id));

@@ -30,7 +30,7 @@ bool edge_media_event(const struct edge_call *call, struct edge_meter *meter, co
                       size_t n);
 void edge_media_answer(const struct edge_call *call, struct edge_meter *meter, const char *body,
                        size_t n);
-/* An event with `choice`, which gives the finish_reason "length", and [DONE]. */
+/* An error event, or an event with `choice`, which has a finish reason, and [DONE]. */
 size_t edge_openai_cut(const struct edge_call *call, const char *object, const char *choice,
                        const struct edge_cut *cut, char *out, size_t cap);
 

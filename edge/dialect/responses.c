@@ -457,9 +457,9 @@ static const char *code_of(const struct edge_cut *cut)
     return error->status == 402 || error->status == 429 ? "insufficient_quota" : "invalid_prompt";
 }
 
-static void put_reason(struct proto_text *t, const struct edge_cut *cut)
+static void put_reason(struct proto_text *t, const char *code, const struct edge_cut *cut)
 {
-    proto_text_printf(t, "\"code\":\"%s\",\"message\":", code_of(cut));
+    proto_text_printf(t, "\"code\":\"%s\",\"message\":", code);
     proto_text_json(t, proto_str_of(cut->error->message));
 }
 
@@ -469,15 +469,35 @@ static void put_reason(struct proto_text *t, const struct edge_cut *cut)
 static void put_error_event(struct proto_text *t, const struct edge_cut *cut)
 {
     const struct edge_error *error = cut->error;
+    const char *code = code_of(cut);
+    if (error->code != NULL && strcmp(error->code, EDGE_OUTPUT_LIMIT_CODE) == 0)
+        code = error->code;
     proto_text_put(t,
                    "event: error\ndata: {\"type\":\"error\",\"sequence_number\":0,\"param\":null,");
-    put_reason(t, cut);
+    put_reason(t, code, cut);
     proto_text_put(t, ",\"error\":{");
-    put_reason(t, cut);
+    put_reason(t, code, cut);
     edge_error_put_text(t, "type", error->nm_exact ? error->code : error->type);
     if (error->nm_exact)
         edge_error_put_fields(t, error);
     proto_text_put(t, "}}\n\n");
+}
+
+static void put_usage(struct proto_text *t, const struct edge_usage *usage)
+{
+    if (usage == NULL || !usage->seen) {
+        proto_text_put(t, "null");
+        return;
+    }
+    struct proto_units units;
+    edge_usage_units(usage, &units);
+    const int64_t input = edge_units_input(&units), output = edge_units_output(&units);
+    proto_text_printf(
+        t,
+        "{\"input_tokens\":%" PRId64 ",\"input_tokens_details\":{\"cached_tokens\":%" PRId64
+        "},\"output_tokens\":%" PRId64 ",\"output_tokens_details\":{\"reasoning_tokens\":%" PRId64
+        "},\"total_tokens\":%" PRId64 "}",
+        input, usage->cached, output, usage->reasoning, input + output);
 }
 
 static size_t cut_responses(const struct edge_call *call, const struct edge_cut *cut, char *out,
@@ -491,9 +511,10 @@ static size_t cut_responses(const struct edge_call *call, const struct edge_cut 
                       "%s\",\"object\":\"response\",\"created_at\":%" PRId64 ",\"model\":", cut->id,
                       cut->created_s);
     proto_text_json(&t, proto_str_of(call->model));
-    proto_text_put(&t, ",\"status\":\"failed\",\"output\":[],\"usage\":null,"
-                       "\"incomplete_details\":null,\"error\":{");
-    put_reason(&t, cut);
+    proto_text_put(&t, ",\"status\":\"failed\",\"output\":[],\"usage\":");
+    put_usage(&t, cut->usage);
+    proto_text_put(&t, ",\"incomplete_details\":null,\"error\":{");
+    put_reason(&t, code_of(cut), cut);
     proto_text_put(&t, "}}}\n\n");
     return t.full ? 0 : t.n;
 }

@@ -6,11 +6,12 @@
 #include "edge/dialect/transcription.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failover/client_retry.h"
+#include "edge/exchange/reply/early_end.h"
 #include "edge/exchange/reply/form.h"
 #include "edge/exchange/reply/late_answer.h"
+#include "edge/exchange/reply/shortened.h"
 #include "edge/exchange/report.h"
 #include "edge/exchange/retry.h"
-#include "proto/base/clock.h"
 #include "proto/http/response.h"
 #include "proto/money.h"
 
@@ -127,8 +128,16 @@ static void answer_error(struct edge_exchange *x, struct head *h)
     add(h, "www-authenticate", e->status == 401 ? "Bearer" : NULL);
     add_charge(x, h);
     add_limits(x, e->status, h);
-    size_t n = x->request.call.dialect->error(e, body, sizeof body);
-    http_reply(x->request.http, e->status, h->field, h->n, body, n);
+    const size_t n = x->request.call.dialect->error(e, body, sizeof body);
+    struct base_buf whole = {0};
+    if (x->reply.at_bound)
+        add(h, x->ctx->config->fields.max_output, exchange_own_bound(x, h->max_output));
+    if (x->reply.at_bound &&
+        exchange_write_partial(x, (struct proto_str){body, (uint32_t)n}, &whole))
+        http_reply_buf(x->request.http, e->status, h->field, h->n, &whole);
+    else
+        http_reply(x->request.http, e->status, h->field, h->n, body, n);
+    base_buf_close(&whole);
 }
 
 static void answer_whole(struct edge_exchange *x, struct head *h, bool has_events)
@@ -151,33 +160,6 @@ static void answer_whole(struct edge_exchange *x, struct head *h, bool has_event
     http_reply_buf(x->request.http, x->reply.status, h->field, h->n, &x->reply.answer);
 }
 
-/* Ends the events as the API does, and names the reason in a comment. */
-static void write_cut(const struct edge_exchange *x)
-{
-    char id[PROTO_UUID_TEXT], out[EDGE_CUT_BYTES], line[EDGE_ERROR_MESSAGE * 6 + 64];
-    const struct edge_call *call = &x->request.call;
-    proto_uuid_print(&x->reserve.id, id);
-    const struct edge_cut cut = {.id = id,
-                                 .created_s = base_wall_us() / 1000000,
-                                 .error = &x->error,
-                                 .broken = x->finish == FINISH_BROKEN,
-                                 .may_retry = exchange_client_may_retry(x),
-                                 .first = !x->reply.passed};
-    if (!x->reply.at_bound || x->reply.end_hidden || x->finish != FINISH_CUT)
-        http_write(x->request.http, out, call->dialect->cut(call, &cut, out, sizeof out));
-    if (exchange_signal_of(x) == SIGNAL_BARE_ERROR)
-        http_write(x->request.http, out, call->dialect->error(&x->error, out, sizeof out));
-    if (call->dialect->no_comments)
-        return;
-    struct proto_text t = proto_text_over(line, sizeof line);
-    proto_text_put(&t, ": holdfast ended=");
-    proto_text_put(&t, x->error.code);
-    proto_text_put(&t, " message=");
-    proto_text_json(&t, proto_str_of(x->error.message));
-    proto_text_put(&t, edge_sse_comment_end(&x->reply.sse));
-    http_write(x->request.http, line, t.n);
-}
-
 /* Waits before a repeat, or before a connection is cut. If text and cut come together, Cline can
  * miss the text. Then it repeats the call. */
 enum exchange_state exchange_delay(struct edge_exchange *x)
@@ -188,8 +170,9 @@ enum exchange_state exchange_delay(struct edge_exchange *x)
         x->until_ms = x->plan.repeat_at_ms;
         return EX_DELAY;
     }
-    if (exchange_signal_of(x) != SIGNAL_ABORT)
+    if (!exchange_signal_aborts(exchange_signal_of(x)))
         return x->error.has_credit ? EX_TOPUP : EX_DONE;
+    exchange_write_notice(x);
     x->until_ms = uv_now(x->ctx->loop) + CUT_DELAY_MS;
     return EX_DELAY;
 }
@@ -198,16 +181,8 @@ enum exchange_state exchange_delay(struct edge_exchange *x)
  * ignore, and in trailers. */
 static void end_stream(struct edge_exchange *x, struct head *h)
 {
-    /* An event tells the client the cause. But no event can follow half an event. */
-    bool early = x->finish == FINISH_BROKEN || x->finish == FINISH_CUT;
-    bool aborts = early && (x->request.call.dialect->cut == NULL || x->reply.sse.passing ||
-                            x->error.status == 0 || exchange_signal_of(x) == SIGNAL_ABORT);
-    if (early && !aborts) {
-        struct edge_error error = x->error;
-        edge_error_word_stop(&error, edge_config_dashboard(x->ctx->config));
-        (void)exchange_record_error(x, &error);
-        write_cut(x);
-    }
+    const bool early = x->finish == FINISH_BROKEN || x->finish == FINISH_CUT;
+    const bool aborts = early && !exchange_write_early_end(x);
     const struct edge_field_names *names = &x->ctx->config->fields;
     write_comment(x, h);
     http_write(x->request.http, h->comment, strlen(h->comment));
@@ -242,6 +217,7 @@ void exchange_answer(struct edge_exchange *x)
         return;
     write_charge(x, &h);
     exchange_tell_cost(x, h.cost);
+    exchange_refuse_shortened(x);
     const bool has_events = exchange_give_form(x);
     count(x);
     exchange_finish_in_stream(x);

@@ -40,6 +40,7 @@
  * meanwhile, and FORWARD to SETTLE if the answer never came.)
  */
 #include "edge/exchange/exchange_state.h"
+#include "edge/exchange/reply/shortened.h"
 
 #include "edge/exchange/answer.h"
 #include "edge/exchange/counting.h"
@@ -194,8 +195,10 @@ static enum exchange_state finished(struct edge_exchange *x, bool ok)
 {
     (void)ok;
     struct edge_event event = {.kind = EDGE_ON_finished, .finished = EDGE_UNCUT};
-    if (x->finish == FINISH_CUT)
-        event.finished = x->reply.at_bound ? EDGE_CUT_AT_BOUND : EDGE_CUT_BY_EDGE;
+    if (exchange_ends_for_money(x))
+        event.finished = EDGE_CUT_AT_BOUND;
+    else if (x->finish == FINISH_CUT && !x->reply.at_bound)
+        event.finished = EDGE_CUT_BY_EDGE;
     return follow(x, exchange_start_action(x, exchange_tell(x, &event)));
 }
 

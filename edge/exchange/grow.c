@@ -4,6 +4,7 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/exchange/counting.h"
+#include "edge/exchange/reply/shortened.h"
 #include "edge/exchange/reserve/advice.h"
 
 enum {
@@ -74,7 +75,7 @@ static void explain(struct edge_exchange *x, const struct ledger_answer *a,
                     const struct proto_result *r)
 {
     const bool is_refused = r != NULL && r->code != PROTO_OK;
-    if (x->state == EX_SETTLE && !(x->reply.at_bound && is_refused))
+    if (x->state == EX_SETTLE && !(exchange_ends_for_money(x) && is_refused))
         return;
     if (is_refused)
         explain_refusal(x, a);

@@ -16,8 +16,9 @@
 #include "edge/exchange/moderate.h"
 #include "edge/exchange/note.h"
 #include "edge/exchange/parting.h"
+#include "edge/exchange/reply/early_end.h"
 #include "edge/exchange/reply/form.h"
-#include "edge/exchange/reply/lowered.h"
+#include "edge/exchange/reply/shortened.h"
 #include "edge/exchange/size_notes.h"
 #include "edge/exchange/stored.h"
 #include "edge/exchange/translate.h"
@@ -190,8 +191,7 @@ static enum exchange_state settle(struct edge_exchange *x, bool whole, enum exch
         refuse_stream(x);
     if (action == EDGE_DO_release && exchange_free_events(x)) /* they have only an error */
         pass_guarded(x, true);
-    if (edge_remedy_has_lowered(&x->money.constraints, &x->money.bound))
-        exchange_end_lowered(x);
+    exchange_judge_end(x);
     end_if_refused(x);
     return exchange_state_for(x, action);
 }
@@ -557,13 +557,10 @@ static bool on_event(void *arg, const char *data, size_t n)
     struct edge_exchange *x = arg;
     const bool had_failed = x->reply.meter.failed;
     const bool hidden = x->reply.translator == NULL && meter_event(arg, data, n);
-    if (x->reply.meter.failed && !had_failed &&
-        restate_error(x, (struct proto_str){data, (uint32_t)n}))
+    const struct proto_str text = {data, (uint32_t)n};
+    if (x->reply.meter.failed && !had_failed && restate_error(x, text))
         return true;
-    if (edge_remedy_has_lowered(&x->money.constraints, &x->money.bound) &&
-        exchange_hide_lowered_end(x, data, n))
-        return true;
-    return hidden;
+    return exchange_hide_end(x, text) || exchange_withhold_tool_end(x, text) || hidden;
 }
 
 static enum exchange_state report_output(struct edge_exchange *x)

@@ -5,6 +5,7 @@
 
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failover/failure.h"
+#include "edge/exchange/reply/shortened.h"
 #include "edge/mirror/unpriced.h"
 
 enum { CLIENT_LEFT = 499 }; /* above it the fault is ours, mostly a ledger that is away */
@@ -13,8 +14,8 @@ enum { CLIENT_LEFT = 499 }; /* above it the fault is ours, mostly a ledger that 
  * have ended the call because its client has left. */
 static uint16_t status_of(const struct edge_exchange *x)
 {
-    if (x->reply.at_bound && x->finish == FINISH_ANSWER) /* Lack of money has cut it short. */
-        return (uint16_t)proto_code_http(PROTO_BUDGET_EXCEEDED);
+    if (x->reply.at_bound && x->finish == FINISH_ANSWER)
+        return EXCHANGE_OUTPUT_LIMIT_STATUS;
     if (x->reply.error_status != 0 && x->finish == FINISH_ANSWER)
         return (uint16_t)x->reply.error_status;
     if (x->finish == FINISH_STREAM && x->reply.meter.failed) /* Its status came before its error. */

@@ -81,8 +81,8 @@ test('F83_gemini_cli_gets_an_error_when_money_ends_its_stream', async () => {
     const { path, request } = APIS.gemini;
     const ask = async (agent) => String((await post(cluster.edgeUrl(1), await keyWith(agent, 1200 * OUTPUT),
         request('m', 'Say it.', true, agent, { mock_tokens: 2000 }), { path: path('m', true), headers: { 'user-agent': agent } })).body);
-    assert.match(await ask('GeminiCLI'), /"MAX_TOKENS".*(\r?\n){2}\{"error":\{"code":402,.*\}$/);
-    assert.match(await ask('curl'), /"MAX_TOKENS".*(\r?\n){2}$/);
+    assert.match(await ask('GeminiCLI'), /\ndata: \{"error":\{"code":402,.*\n\n\{"error":\{"code":402,.*\}$/);
+    assert.match(await ask('curl'), /\ndata: \{"error":\{"code":402,.*\n\n$/);
 });
 
 const CLOSES = { vllm: true, llamacpp: true, ollama: true, 'big:cloud': false, 'big:120b-cloud': false, 'bills-all': false, other: false };

@@ -113,8 +113,8 @@ test('F28_F53_a_stream_ends_when_its_hold_cannot_grow', async () => {
     const { key, api_key: own } = await acme.key('short');
     const budget = await acme.budget('key', key, '0.006');
     const config = { labels: { mock_tokens: '60000', mock_pace: '1000' } };
-    const chunks = await Array.fromAsync(await google(own).generateContentStream({ ...HI, config }));
-    assert.equal(chunks.at(-1).candidates[0].finishReason, 'MAX_TOKENS');
+    const stream = await google(own).generateContentStream({ ...HI, config });
+    assert.deepEqual((await refusalOf(Array.fromAsync(stream))).slice(0, 2), [402, 'RESOURCE_EXHAUSTED']);
     await acme.quiet();
     const { spent_nanos: spent } = await acme.counter(budget);
     assert.ok(spent > 0 && spent <= 6_000_000, `${spent}`);

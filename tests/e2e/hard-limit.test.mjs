@@ -99,9 +99,10 @@ test('F17_F53_a_stream_that_a_budget_stops_ends_with_that_error', async () => {
         const { org, budget, apiKey } = await limited(`${api} ${edge}`, '5');
         const metadata = { mock_tokens: '100000', mock_interval_ms: '1' };
         const stream = await apis[api]({ model: 'tiny', stream: true, metadata }, edge, apiKey);
-        const [events] = await Promise.all([Array.fromAsync(stream), org.ctl('budget', 'put', '--budget', String(budget), '--limit', '0.00001')]);
-        return events.at(-1);
+        await Promise.all([Array.fromAsync(stream), org.ctl('budget', 'put', '--budget', String(budget), '--limit', '0.00001')]);
     }
-    const [last] = await Promise.all([stopped('chat', 2), ...Object.keys(apis).map((api) => assert.rejects(stopped(api, 1), assertExact))]);
-    assert.equal(last.choices[0].finish_reason, 'length');
+    await Promise.all([
+        assert.rejects(stopped('chat', 2), { code: 'request_exceeds_budget' }),
+        ...Object.keys(apis).map((api) => assert.rejects(stopped(api, 1), assertExact)),
+    ]);
 });

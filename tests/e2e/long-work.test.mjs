@@ -326,8 +326,8 @@ test('F53_a_stream_without_a_bound_goes_on_until_its_budget_is_used_up', async (
     flow.end(`${delta('', 'length')}${event({ choices: [], usage: { ...usage, completion_tokens: tokens } })}data: [DONE]\n\n`);
     const { text } = await call.ended();
     const cost = nanos(closingComment(text).cost);
-    assert.match(text, /"finish_reason":"length"/);
-    assert.match(text, /holdfast ended=credit/);
+    assert.doesNotMatch(text, /"finish_reason":"length"|\[DONE\]/);
+    assert.match(text, /data: \{"error".*\n\n: holdfast ended=credit/);
     assert.ok(tokens > 49_000 && tokens * 4000 <= cost && cost <= nanos('0.2'), `${tokens} tokens cost ${cost}`);
 });
 

@@ -34,6 +34,16 @@ static const struct edge_dialect *dialect_of(uint8_t selector)
     return ROW_OF(dialects, selector);
 }
 
+static void edit_end(const struct edge_dialect *dialect, struct proto_str event)
+{
+    struct edge_unended unended = {0};
+    (void)edge_says_at_bound(dialect, event);
+    (void)edge_is_end_mark(dialect, event);
+    if (edge_length_remove(dialect, event, true, &unended))
+        (void)edge_length_restore(dialect, event, unended.choices, &unended.data);
+    base_buf_close(&unended.data);
+}
+
 static void meter_events(const struct edge_call *call, struct edge_meter *meter,
                          struct proto_str lines)
 {
@@ -41,7 +51,7 @@ static void meter_events(const struct edge_call *call, struct edge_meter *meter,
         const struct proto_str line = take_until(&lines, '\n');
         char *event = (char *)fuzz_copy(line.p, line.n);
         (void)call->dialect->event(call, meter, event, line.n);
-        (void)edge_says_at_bound(call->dialect, event, line.n);
+        edit_end(call->dialect, (struct proto_str){event, line.n});
         (void)edge_hosts_named(event, line.n);
         check_meter(meter);
         free(event);

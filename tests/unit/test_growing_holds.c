@@ -114,8 +114,8 @@ static void F53_a_stream_at_its_ceiling_ends_as_the_api_does(void **state)
         rig_chat(&rig, "{\"model\":\"tiny\",\"reasoning\":{\"max_tokens\":1600}," LONG_STREAM);
     assert_int_equal(r.status, 200);
     assert_false(r.broken);
-    assert_true(
-        reply_has(&r, "\"finish_reason\":\"length\"}]}\n\ndata: [DONE]\n\n: holdfast ended="));
+    assert_true(reply_has(&r, "\n\ndata: {\"error\":"));
+    assert_false(reply_has(&r, "[DONE]"));
     assert_true(reply_has(&r, "Key 'ci' daily budget"));
     reply_free(&r);
     rig_wait_settled();

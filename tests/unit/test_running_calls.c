@@ -75,7 +75,7 @@ static void F38_calls_of_a_revoked_key_end_within_ten_seconds(void **state)
     const struct reply *stream = &clients[0].reply, *whole = &clients[1].reply;
     assert_int_equal(stream->status, 200);
     assert_false(stream->broken);
-    assert_true(reply_has(stream, "data: [DONE]\n\n: holdfast ended=key_revoked "));
+    assert_true(reply_has(stream, "\"code\":\"key_revoked\"}}\n\n: holdfast ended=key_revoked "));
     assert_int_equal(whole->status, 401);
     assert_true(reply_has(whole, "\"code\":\"key_revoked\""));
     assert_true(clients[0].until_ms - start_ms < 10000 && clients[1].until_ms - start_ms < 10000);

@@ -3,6 +3,7 @@
 
 #include "edge/exchange/agent.h"
 #include "edge/exchange/exchange_state.h"
+#include "edge/exchange/reply/shortened.h"
 #include "proto/http/request.h"
 
 /* A repeat would be billed, and would fail in the same way. */
@@ -36,43 +37,79 @@ static bool header_begins(const struct edge_exchange *x, const char *name, const
     return value != NULL && strncmp(value, prefix, strlen(prefix)) == 0;
 }
 
-/* Older versions of Google's SDK ignore an error event, and Gemini CLI has such a version. The CLI
- * also takes MAX_TOKENS for a success. Both fail at a bare error, which Google itself sends. */
+static bool is_opencode(const struct edge_exchange *x)
+{
+    return header_begins(x, "user-agent", "opencode/");
+}
+
+/* Cline's User-Agent names only this library. */
+static bool has_library_of_cline(const struct edge_exchange *x)
+{
+    return header_begins(x, "user-agent", "ai-sdk-openai-compatible/");
+}
+
+/* Other programs with that library do better with an error event. */
+static bool is_cline(const struct edge_exchange *x)
+{
+    static const char prompt[] = "\"You are Cline";
+    size_t n;
+    if (!has_library_of_cline(x))
+        return false;
+    const void *body = http_request_body(x->request.http, &n);
+    return memmem(body, n, prompt, strlen(prompt)) != NULL;
+}
+
+/* Google's older SDKs ignore an error event, and Gemini CLI and LangChain have such versions. They
+ * fail at a bare error, which Google itself sends. */
 static bool needs_bare_error(const struct edge_exchange *x)
 {
-    const bool is_cli = header_begins(x, "user-agent", "GeminiCLI");
-    if (x->finish == FINISH_BROKEN)
-        return is_cli || header_begins(x, "x-goog-api-client", "google-genai-sdk/");
-    return x->finish == FINISH_CUT && is_cli && !exchange_guard_refuses(x);
+    return x->request.call.dialect->error == edge_gemini_error &&
+           (header_begins(x, "user-agent", "GeminiCLI") ||
+            http_request_header(x->request.http, "x-goog-api-client") != NULL);
 }
 
 /* These agents stream again only after a broken connection. After an error event, opencode gives
  * up. Claude Code repeats the call without a stream, so its whole output bound would be held. */
 static bool retries_only_after_abort(const struct edge_exchange *x)
 {
-    return header_begins(x, "user-agent", "opencode/") ||
-           exchange_agent_of(x->request.http) == AGENT_CLAUDE_CODE;
+    return is_opencode(x) || exchange_agent_of(x->request.http) == AGENT_CLAUDE_CODE;
 }
 
 /* The API promises an error event. A client gets the broken connection that it would get from the
  * provider only if it is known to treat that event differently. Cline repeats a call three times
- * after any error event, but not if the connection breaks after some text. It names only its
- * library. */
+ * after any error event, but not if the connection breaks after some text. */
 static bool needs_abort(const struct edge_exchange *x)
 {
-    if (x->finish != FINISH_BROKEN)
-        return false;
     if (retries_only_after_abort(x))
         return exchange_client_may_retry(x);
     if (x->plan.shut_down && exchange_client_may_retry(x))
         return false; /* Another edge will serve the repeat. */
-    return x->reply.meter.text_bytes > 0 &&
-           header_begins(x, "user-agent", "ai-sdk-openai-compatible/");
+    return x->reply.meter.text_bytes > 0 && has_library_of_cline(x);
+}
+
+/* Returns the signal after which the client does not repeat its call. */
+static enum exchange_signal final_signal(const struct edge_exchange *x)
+{
+    if (exchange_agent_of(x->request.http) == AGENT_CLAUDE_CODE)
+        return SIGNAL_AFTER_BLOCK;
+    if (is_opencode(x))
+        return SIGNAL_PLAIN_ERROR;
+    if (x->request.call.dialect->schema == EDGE_SCHEMA_CHAT && !exchange_cuts_at_limit(x) &&
+        is_cline(x))
+        return SIGNAL_NOTICE;
+    return SIGNAL_EVENTS;
 }
 
 enum exchange_signal exchange_signal_of(const struct edge_exchange *x)
 {
-    if (x->request.call.dialect->error == edge_gemini_error && needs_bare_error(x))
+    const bool is_cut = x->finish == FINISH_CUT && !exchange_guard_refuses(x);
+    if (!is_cut && x->finish != FINISH_BROKEN)
+        return SIGNAL_EVENTS;
+    if (needs_bare_error(x) && !exchange_cuts_at_limit(x))
         return SIGNAL_BARE_ERROR;
-    return needs_abort(x) ? SIGNAL_ABORT : SIGNAL_EVENTS;
+    if (!is_cut && needs_abort(x))
+        return SIGNAL_ABORT;
+    if ((is_cut || x->reply.at_bound) && !exchange_client_may_retry(x))
+        return final_signal(x);
+    return SIGNAL_EVENTS;
 }

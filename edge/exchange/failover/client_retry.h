@@ -15,13 +15,21 @@ struct edge_exchange;
 /* Returns whether the client may repeat the failed call, even if the provider bills it. */
 bool exchange_client_may_retry(const struct edge_exchange *x);
 
-/* How a client learns that its stream has ended early. */
+/* How a client learns that its stream has ended early (edge/exchange/reply/early_end.h). */
 enum exchange_signal {
-    SIGNAL_EVENTS,     /* by the events of its API */
-    SIGNAL_BARE_ERROR, /* by those, and then by an error's body outside any event */
-    SIGNAL_ABORT,      /* by a connection that is cut */
+    SIGNAL_EVENTS,      /* by the events of its API */
+    SIGNAL_BARE_ERROR,  /* by those, and then by an error's body outside any event */
+    SIGNAL_AFTER_BLOCK, /* by those, after a complete content block */
+    SIGNAL_PLAIN_ERROR, /* by those, with nothing that looks like a status */
+    SIGNAL_ABORT,       /* by a connection that is cut */
+    SIGNAL_NOTICE,      /* by that, after the error's message as text */
 };
 
 enum exchange_signal exchange_signal_of(const struct edge_exchange *x);
+
+static inline bool exchange_signal_aborts(enum exchange_signal signal)
+{
+    return signal == SIGNAL_ABORT || signal == SIGNAL_NOTICE;
+}
 
 #endif

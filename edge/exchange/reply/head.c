@@ -136,6 +136,7 @@ static void copy_field(const struct edge_exchange *x, const char *name, char *ou
 void exchange_read_head(struct edge_exchange *x)
 {
     struct exchange_reply *r = &x->reply;
+    x->head.withheld = (struct exchange_withheld){0};
     r->status = r->fetch->status;
     r->first_byte_us = exchange_now_us();
     edge_output_head(&r->output, r->status, uv_now(x->ctx->loop));

@@ -15,6 +15,13 @@ struct exchange_head {
     bool hides_status;   /* x->error would have had a status of its own (late_answer.h), */
     bool may_retry;      /* ... after which a client may repeat the call */
     char type[EXCHANGE_WORD_BYTES], code[EXCHANGE_WORD_BYTES]; /* of a provider's error there */
+    /* The ends that the client has not got from the running try. */
+    struct exchange_withheld {
+        uint64_t choices; /* Bit n: choice n has lost its finish reason (shortened.h). */
+        bool in_tool;     /* The last content block that has begun is a tool call (early_end.h). */
+        bool tool_end;    /* The end of that block has come. */
+        int64_t tool_index;
+    } withheld;
 };
 
 /* Takes the head of the provider's answer. */

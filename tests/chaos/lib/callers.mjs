@@ -44,7 +44,7 @@ export const APIS = {
 /** What a client says of an answer. */
 function tell({ status, broken, body }, stream, end) {
     if (status === 200 && !broken && (!stream || end.test(body))) {
-        return /: holdfast ended=|"finishMessage"/.test(body) ? 'the ledger was away, so the edge ended the answer' : WHOLE;
+        return WHOLE;
     }
     return status === 504 ? 'the provider was late' : FAILED;
 }
