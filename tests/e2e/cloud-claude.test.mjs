@@ -26,10 +26,10 @@ await cluster.init();
 const { url: CLOUD, account } = await startClouds({ after }, cluster.providerUrl);
 const file = (name) => join(cluster.dir, name);
 
-/** A provider at this cloud, and a route of the same name. */
+/** A provider at this cloud without a regional surcharge, and a route of the same name. */
 function target(name, cloud, path, model, more = '') {
     account(name).cloud = cloud;
-    return `[provider ${name}]\nbase_url = ${CLOUD}/${name}${path}\nkind = ${cloud.split('-')[0]}\napi_key_env = SECRET\n${more}
+    return `[provider ${name}]\nbase_url = ${CLOUD}/${name}${path}\nkind = ${cloud.split('-')[0]}\napi_key_env = SECRET\nprice_factor = 1\n${more}
 [route ${name}]\nprovider = ${name}\nupstream_model = ${model}\nprice_model = priced\n`;
 }
 const runtime = (name, model, more) => target(name, 'bedrock-runtime', '/anthropic/v1', model, more);

@@ -9,6 +9,7 @@ import { program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
 import { startProvider } from '../../e2e/lib/scripted-apis.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY } from '../../e2e/lib/set-up.mjs';
+import { sayThatMocksStop } from '../../e2e/lib/stopping.mjs';
 import { until } from '../../e2e/lib/wait.mjs';
 import { costOf, lifelike, missed, sum } from './billing.mjs';
 import { DONE, TASK, shapes, stepOf } from './conversations.mjs';
@@ -79,6 +80,7 @@ export class Installation {
         writeFileSync(file, [...sections, google].join('').replaceAll(`${NO_PROVIDER}/`, `${providerUrl}/`)
             .replace(/^listen = .*/m, 'listen = 127.0.0.1:0').replace(/^workers = .*/m, `workers = ${workers}`).replace(/^state_dir = .*/m, `$&-${name}`)
             .replace(/^\[provider .*\n/gm, `$&count_input = ${countInput}\n`));
+        sayThatMocksStop(file);
         const edge = new Program(program('holdfast-edge'), ['--config', file], { env: this.machine.env });
         this.machine.started.push(edge);
         const [, url] = await edge.waitLine(/^ready address=(http\S+)/);

@@ -9,6 +9,7 @@ import { blockOf } from '../lib/clients.mjs';
 import { temporary } from '../lib/place.mjs';
 import { run } from '../lib/process.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY } from '../lib/set-up.mjs';
+import { sayThatMocksStop } from '../lib/stopping.mjs';
 import { until } from '../lib/wait.mjs';
 import { USAGE, startProvider } from '../lib/scripted-apis.mjs';
 
@@ -112,6 +113,7 @@ export class Site {
                 ...['claude-*', '*'].map((route) => `[target ${route} spare]\nupstream_model = ${CHAT_MODEL}\npriority = 2`),
             ] : [],
         ].join('\n'));
+        sayThatMocksStop(machine.file('edge.conf'));
         const keeper = machine.start('run');
         await keeper.waitLine(/prices_loaded/);
         return Object.assign(new Site(), { t, agent, machine, keeper, maker, spare });

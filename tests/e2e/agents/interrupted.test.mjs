@@ -11,6 +11,7 @@ import { FastClock } from '../lib/fast-clock.mjs';
 import { temporary } from '../lib/place.mjs';
 import { USAGE, startProvider } from '../lib/scripted-apis.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY } from '../lib/set-up.mjs';
+import { sayThatMocksStop } from '../lib/stopping.mjs';
 import { until, within } from '../lib/wait.mjs';
 import { DONE, runAgent, skip } from './errand.mjs';
 
@@ -36,6 +37,7 @@ async function install(t, providerUrl, env = {}) {
     await machine.setup(...FREE_PORTS);
     appendFileSync(machine.file('edge.conf'),
         `\n[provider gpt]\nbase_url = ${providerUrl}/v1\nkind = openai\ncount_input = all\n[route gpt-*]\nprovider = gpt\n`);
+    sayThatMocksStop(machine.file('edge.conf'));
     await machine.run();
     await machine.ctl('budget', 'put', '--budget', 'monthly', '--limit', '5');
     return machine;
