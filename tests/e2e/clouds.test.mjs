@@ -230,15 +230,15 @@ test('F66_vertex_gets_the_paths_and_bodies_of_its_sdk', async () => {
         const [ours, theirs] = [await seen('google', ask(anthropic, 'google')), await seen('google', ask(sdk, CLAUDE))];
         assert.deepEqual([wire(ours), fields(ours)], [wire(theirs), fields(theirs)]);
     }
-    for (const [name, path, model] of [
-        ['google', `/publishers/anthropic/models/${CLAUDE}:rawPredict`, undefined], // a chat, translated
+    for (const [name, path, model, percent = 100] of [
+        ['google', `/publishers/anthropic/models/${CLAUDE}:rawPredict`, undefined, 110], // a chat, translated, with the region's surcharge
         ['pool', '/endpoints/openapi/chat/completions', 'google/gemini-2.5-flash'],
     ]) {
         const { headers, body } = await call(name);
         const { usage } = JSON.parse(body);
         const got = wire(account(name).calls.at(-1));
         assert.deepEqual([got.url, got.body.model], [`/${name}${LOCATION}${path}`, model]);
-        assert.equal(Number(nanos(headers['x-holdfast-request-cost'])), usage.prompt_tokens * 1000 + usage.completion_tokens * 4000);
+        assert.equal(Number(nanos(headers['x-holdfast-request-cost'])), (usage.prompt_tokens * 10 + usage.completion_tokens * 40) * percent);
     }
 });
 
