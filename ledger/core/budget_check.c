@@ -558,6 +558,17 @@ int64_t core_budget_room(const struct core_budget_matches *matches)
     return room > 0 ? room : 0;
 }
 
+int64_t core_budget_room_if_doubled(const struct core_budget_matches *matches)
+{
+    int64_t room = INT64_MAX;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        if (blocks(match) && !match->of_others)
+            room = MIN(room, core_add_capped(headroom(match), core_budget_limit(match)));
+    }
+    return MAX(room, 0);
+}
+
 int64_t core_budget_unspent(const struct core_budget_matches *matches)
 {
     int64_t least = INT64_MAX;

@@ -128,6 +128,8 @@ struct core_budget_left core_budget_left(const struct core_budget_matches *match
 bool core_budget_above_soft(const struct core_budget_match *match, int64_t amount);
 /* The most that core_budget_check allows; not negative. */
 int64_t core_budget_room(const struct core_budget_matches *matches);
+/* What the tightest budget would have left with twice its limit; not negative. */
+int64_t core_budget_room_if_doubled(const struct core_budget_matches *matches);
 /* What the tightest budget would have left if the running calls cost nothing. INT64_MAX: none limits. */
 int64_t core_budget_unspent(const struct core_budget_matches *matches);
 

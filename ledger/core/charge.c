@@ -210,7 +210,7 @@ static void raise_assumed(const struct payment *p, int64_t cost, int64_t fee)
     const int64_t freed = core_hold_freed(p->h);
     const int64_t due_cost = least(MAX(cost - ch->paid_cost, 0), freed);
     const int64_t due_fee = least(MAX(fee - ch->paid_fee, 0), freed - due_cost);
-    ch->retaken = least(due_cost + due_fee, core_spendable(p->org));
+    ch->retaken = least(due_cost + due_fee, core_optional_room(p->m, p->org_id, p->org, p->h));
     const int64_t more_cost = least(due_cost, ch->retaken);
     ch->cost += due_cost;
     pay_from_balance(p, more_cost, ch->retaken - more_cost);

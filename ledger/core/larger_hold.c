@@ -147,6 +147,8 @@ static int64_t leading_digits(int64_t amount)
 static int64_t within_quarter(const struct core_admitted *call,
                               const struct proto_candidate *candidate, enum proto_share share)
 {
+    if (call->needed == 0) /* Unconfirmed, it would hold nothing, and could lose its counters. */
+        return 0;
     const struct quarters q = quarters_of(call);
     int64_t wanted;
     if (core_with_fee(call->org->fee_ppm, candidate->wanted, &wanted) &&

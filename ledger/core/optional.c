@@ -62,6 +62,18 @@ void core_optional_free(struct core_machine *m, const struct proto_uuid *org_id,
         core_debt_write_off(m, org_id, org, id);
 }
 
+int64_t core_optional_room(struct core_machine *m, const struct proto_uuid *org_id,
+                           const struct core_org *org, const struct core_hold *h)
+{
+    const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org_id, h->key);
+    if (org->paused || !key || key->revoked)
+        return 0;
+    struct core_budget_matches budgets;
+    core_budget_match_hold(m, org_id, org, h, &budgets);
+    const int64_t room = core_budget_room_if_doubled(&budgets);
+    return MIN(room, core_spendable(org));
+}
+
 int64_t core_optional_retake(struct core_machine *m, const struct proto_uuid *org_id,
                              struct core_org *org, struct core_hold *h, const struct proto_uuid *id,
                              int64_t owed)
@@ -69,7 +81,8 @@ int64_t core_optional_retake(struct core_machine *m, const struct proto_uuid *or
     const int64_t missing = MIN(owed - core_hold_amount(h), core_hold_freed(h));
     if (missing <= 0)
         return 0;
-    const int64_t amount = MIN(missing, core_spendable(org));
+    const int64_t room = core_optional_room(m, org_id, org, h);
+    const int64_t amount = MIN(missing, room);
     resize(m, org_id, org, h, amount);
     core_hold_draw(m, org_id, org, h, id, amount);
     return amount;

@@ -9,8 +9,11 @@
  *                 ledger assumes at most the rest of the hold.
  *   a late end    It *retakes* what it needs of the freed money from the balance. Other calls may
  *                 have used that room, so this can exceed a budget. It is not limited like an
- *                 overrun (overrun.h), because the call was allowed to spend it. What the balance
- *                 no longer has is written off.
+ *                 overrun (overrun.h), because the call was allowed to spend it.
+ *
+ * A captured edge could let any number of holds expire, and then retake the same money for each. So
+ * retaking ends at twice a budget's limit, which the holds of one outage cannot reach. It also ends
+ * when the key is revoked or the org is paused.
  */
 #ifndef HOLDFAST_LEDGER_CORE_OPTIONAL_H
 #define HOLDFAST_LEDGER_CORE_OPTIONAL_H
@@ -26,8 +29,11 @@ void core_optional_lower(struct core_machine *m, const struct proto_uuid *org_id
 /* The hold has just become unconfirmed, with its whole amount. */
 void core_optional_free(struct core_machine *m, const struct proto_uuid *org_id,
                         struct core_org *org, struct core_hold *h, const struct proto_uuid *id);
-/* Draws freed money into the unconfirmed hold until it covers `owed`, as far as the balance allows.
- * Returns how much. */
+/* Returns the most that the balance, the budgets and the key let the hold retake. */
+int64_t core_optional_room(struct core_machine *m, const struct proto_uuid *org_id,
+                           const struct core_org *org, const struct core_hold *h);
+/* Draws freed money into the unconfirmed hold until it covers `owed`, within that room. Returns how
+ * much. */
 int64_t core_optional_retake(struct core_machine *m, const struct proto_uuid *org_id,
                              struct core_org *org, struct core_hold *h, const struct proto_uuid *id,
                              int64_t owed);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What an org pays when a call costs more than was held. A hold is an upper bound, so little does:
  * a provider that adds to the prompt, or counts tokens in another way. A captured edge can report
- * any cost. So a settlement takes at most, beyond its hold:
+ * any cost. So a settlement takes at most, beyond its hold and what that retakes (optional.h):
  *
  *   1. org.overrun_limit, and what the balance has;
  *   2. of that, what the hold's budgets have room for: an extend could have had it, too;

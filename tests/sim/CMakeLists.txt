@@ -34,7 +34,7 @@ add_executable(core-shadow campaign.c core_shadow.c mutants_batches.c mutants_bi
                            shadow_make.c shadow_make_credit.c shadow_make_guardrails.c shadow_make_later.c
                            shadow_make_batches.c shadow_make_logins.c shadow_make_outbox.c
                            mutants_children.c shadow_children_check.c shadow_make_children.c
-                           shadow_make_providers.c shadow_reach.c shadow_rig.c)
+                           mutants_optional.c shadow_make_providers.c shadow_reach.c shadow_rig.c)
 target_link_libraries(core-shadow PRIVATE sim_shadow)
 foreach(name core_execute core_people_get core_login_valid core_invite_refusal core_authority_may_give
              core_user_sign_out core_site_accepts core_attempt_wait_us core_org_is_deleted
@@ -54,6 +54,7 @@ foreach(name core_execute core_people_get core_login_valid core_invite_refusal c
              core_child_check core_aside_mark core_budget_check core_budget_correct core_budget_room
              core_overrun_take core_children_end_all core_child_dead core_write_off_counted
              core_children_review
+             core_larger_hold core_optional_free core_optional_lower core_optional_retake core_budget_charge_more
              core_batch_tie core_batch_give_back core_batch_quota core_batch_object
              core_batch_of_id core_batch_restore core_batch_due_us core_batch_end proto_price_cost_at)
     target_link_options(core-shadow PRIVATE -Wl,--wrap=${name})
@@ -63,8 +64,9 @@ add_test(NAME sim.mutants_of_people COMMAND core-shadow --seeds 40 --mutants 1)
 add_test(NAME sim.mutants_of_billing COMMAND core-shadow --seeds 40 --mutants 2)
 add_test(NAME sim.mutants_of_batches COMMAND core-shadow --seeds 40 --mutants 3)
 add_test(NAME sim.mutants_of_children COMMAND core-shadow --seeds 40 --mutants 4)
+add_test(NAME sim.mutants_of_optional COMMAND core-shadow --seeds 40 --mutants 5)
 set_tests_properties(sim.core_shadow sim.mutants_of_people sim.mutants_of_billing sim.mutants_of_batches
-                     sim.mutants_of_children PROPERTIES TIMEOUT 300)
+                     sim.mutants_of_children sim.mutants_of_optional PROPERTIES TIMEOUT 300)
 
 # 90 days of an org's money, against the promises to its user. More: bin/billing-sim --seeds 20000
 add_executable(billing-sim billing_sim.c billing_sim_check.c billing_sim_ledger.c campaign.c command.c

@@ -5,13 +5,13 @@
  * with open holds, and rotated keys. Time jumps, and terms change. Most seeds raise the feature
  * level on their way.
  *
- *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N] [--reach 1] [--mutants 1..4]
+ *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N] [--reach 1] [--mutants 1..5]
  *
  * A seed ends after so many simulated hours or log entries. A failure prints the command that
  * repeats it. --reach prints how often each answer of levels 5 to 15 came, and fails if one
  * never did.
  * --mutants fails unless each bug is caught within N seeds of its kind. 1: mutants_people.c; 2:
- * mutants_billing.c; 3: mutants_batches.c; 4: mutants_children.c.
+ * mutants_billing.c; 3: mutants_batches.c; 4: mutants_children.c; 5: mutants_optional.c.
  */
 #include "books.h"
 #include "campaign.h"
@@ -494,7 +494,8 @@ static const struct family {
 } families[] = {{mutants_survive, 3, 4},
                 {billing_mutants_survive, 1, 4},
                 {batch_mutants_survive, 2, 4},
-                {child_mutants_survive, 8, 28}};
+                {child_mutants_survive, 8, 28},
+                {optional_mutants_survive, 4, 4}};
 static const struct family *family;
 
 static bool run_of_family(uint64_t n, uint64_t figures[CAMPAIGN_FIGURES])
@@ -538,10 +539,10 @@ int main(int argc, char **argv)
             argc = 0;
     }
     bool help = argc == 2 && strcmp(argv[1], "--help") == 0;
-    if (argc % 2 == 0 || w.entries > 2000 || mutants > 4) {
+    if (argc % 2 == 0 || w.entries > 2000 || mutants > 5) {
         fprintf(help ? stdout : stderr,
                 "usage: core-shadow [--first-seed N] [--seeds N] "
-                "[--hours H] [--entries N (at most 2000)] [--reach 1] [--mutants 1..4]\n");
+                "[--hours H] [--entries N (at most 2000)] [--reach 1] [--mutants 1..5]\n");
         return help ? 0 : 2;
     }
     const struct campaign c = {.program = "core-shadow", .jobs = 1, .run = run_of_family};

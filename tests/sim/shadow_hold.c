@@ -660,7 +660,7 @@ void shadow_release(struct shadow *s, const struct shadow_cred *who, const struc
         r->flags = PROTO_FLAG_DUPLICATE;
     } else if (h->state <= WAIVED) {
         if (v->reason >= 0x80 && shadow_level(s) >= 21 && h->state == OPEN) { /* unsent */
-            h->returned = h->may_return;
+            h->returned = h->may_return && !h->batch; /* A batch has left its limits. */
             h->replaced = true;
         }
         shadow_rates_end(s, h, NULL);

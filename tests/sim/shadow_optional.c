@@ -50,6 +50,8 @@ static bool fits(struct shadow *s, const struct shadow_wish *wish, __int128 amou
 
 int64_t shadow_optional_grant(struct shadow *s, const struct shadow_wish *wish)
 {
+    if (wish->needed == 0)
+        return 0;
     if (fits(s, wish, wish->wanted, false))
         return (int64_t)wish->wanted;
     if (wish->is_own_limit && fits(s, wish, wish->wanted, true)) {
@@ -112,13 +114,34 @@ void shadow_optional_free(struct shadow *s, struct shadow_hold *h)
     shadow_undraw(s, h, optional);
 }
 
+/* What the balance has, and each budget below twice its limit. */
+static int64_t retakable(const struct shadow *s, const struct shadow_hold *h)
+{
+    const struct shadow_org *o = &s->org[h->org];
+    if (o->paused || o->key[h->key].revoked)
+        return 0;
+    struct shadow_line line[SHADOW_LINES];
+    shadow_lines_of(s, h, line);
+    __int128 most = shadow_means(o);
+    for (const struct shadow_line *l = line; l < line + h->lines; l++) {
+        if (!l->budget || l->budget->mode == PROTO_MODE_alert_only || l->replaced || l->of_others)
+            continue;
+        const __int128 limit = shadow_capped((__int128)l->budget->limit + l->counter->raised);
+        const __int128 held = (__int128)l->counter->held + (l->pool ? l->pool->held : 0);
+        const __int128 left = 2 * limit - shadow_capped(shadow_spent(l) + held);
+        if (left < most)
+            most = left;
+    }
+    return most > 0 ? (int64_t)most : 0;
+}
+
 void shadow_optional_retake(struct shadow *s, struct shadow_hold *h, int64_t owed)
 {
     const int64_t missing = shadow_least(owed - shadow_amount(h), h->freed);
     if (missing <= 0)
         return;
     shadow_seen.freed_part_retaken++;
-    h->retaken = shadow_least(missing, shadow_means(&s->org[h->org]));
+    h->retaken = shadow_least(missing, retakable(s, h));
     resize(h, h->retaken);
     shadow_draw(s, h, h->retaken);
 }
@@ -152,8 +175,9 @@ int64_t shadow_optional_charge(struct shadow *s, struct shadow_hold *h, int64_t 
     const int64_t cost_due = cost > *paid ? shadow_least(cost - *paid, h->freed) : 0;
     const int64_t fee_due =
         fee > *paid_fee ? shadow_least(fee - *paid_fee, h->freed - cost_due) : 0;
-    const int64_t more_cost = shadow_least(cost_due, shadow_means(o));
-    const int64_t more = more_cost + shadow_least(fee_due, shadow_means(o) - more_cost);
+    const int64_t most = retakable(s, h);
+    const int64_t more_cost = shadow_least(cost_due, most);
+    const int64_t more = more_cost + shadow_least(fee_due, most - more_cost);
     if (more == 0)
         return cost_due;
     shadow_seen.assumed_charge_raised++;

@@ -141,8 +141,9 @@ bool reach_report(void); /* false: something was never reached */
 struct campaign;
 unsigned mutants_survive(const struct campaign *c, unsigned seeds); /* how many do */
 
-/* ---- mutants_billing.c, mutants_batches.c, mutants_children.c ---- */
+/* ---- mutants_billing.c, mutants_batches.c, mutants_children.c, mutants_optional.c ---- */
 unsigned child_mutants_survive(const struct campaign *c, unsigned seeds);
+unsigned optional_mutants_survive(const struct campaign *c, unsigned seeds);
 unsigned batch_mutants_survive(const struct campaign *c, unsigned seeds);
 unsigned billing_mutants_survive(const struct campaign *c, unsigned seeds);
 
