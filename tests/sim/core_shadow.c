@@ -495,7 +495,7 @@ static const struct family {
                 {billing_mutants_survive, 1, 4},
                 {batch_mutants_survive, 2, 4},
                 {child_mutants_survive, 8, 28},
-                {optional_mutants_survive, 4, 4}};
+                {optional_mutants_survive, 3, 3}};
 static const struct family *family;
 
 static bool run_of_family(uint64_t n, uint64_t figures[CAMPAIGN_FIGURES])

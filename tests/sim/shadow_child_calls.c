@@ -7,12 +7,13 @@ struct shadow_sums shadow_child_sums(const struct shadow_child *child)
 {
     struct shadow_sums sum = {0};
     for (const struct shadow_hold *h = child->newest; h; h = h->older[child->depth - 1]) {
-        const int64_t amount = shadow_amount(h) - h->retaken;
+        const int64_t amount = shadow_amount(h);
         if (h->state > UNCONFIRMED) {
             sum.spent = shadow_capped((__int128)sum.spent + h->first_charge - h->child_freed);
             sum.written_off += h->child_off;
-            if (h->first_charge > amount)
-                sum.overrun = shadow_capped((__int128)sum.overrun + h->first_charge - amount);
+            const int64_t beyond = h->first_charge - (amount - h->retaken);
+            if (beyond > 0)
+                sum.overrun = shadow_capped((__int128)sum.overrun + beyond);
             sum.calls += h->state != RELEASED || h->ended_by_ledger;
             sum.cut_short += h->cut_short;
             continue;

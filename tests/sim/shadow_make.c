@@ -303,7 +303,7 @@ static void make_reserve(unsigned org)
     }
     if (later_field(11))
         add_providers(v);
-    if (shadow_level(&w.shadow) >= 20 && later_field(21))
+    if (of_optional_parts() && (shadow_level(&w.shadow) >= 21 ? !one_in(4) : one_in(40)))
         add_share(v);
     if (one_in(8)) { /* a direct client */
         v->candidates.n = 1;
@@ -352,11 +352,23 @@ static bool counts_a_write_off(const struct shadow_hold *h)
     return h->counted_off > 0;
 }
 
+static bool has_freed_part(const struct shadow_hold *h)
+{
+    return h->freed > 0 && h->state <= WAIVED;
+}
+
+static bool has_optional_part(const struct shadow_hold *h)
+{
+    return h->optional > 0;
+}
+
 static void make_settle(unsigned org)
 {
     static const char *const options[] = {"+us", "+us", "+us", "@fast", "@fast", "@us", "us"};
     static const uint32_t factors[] = {1, 1000000, 100000000, 100000001};
     const struct shadow_hold *h = recent_hold(is_open_in_a_pool);
+    if (of_optional_parts() && one_in(4))
+        h = recent_hold(has_freed_part);
     if (!h)
         return;
     struct proto_command c = command(PROTO_CMD_settle, one_in(50) ? org : h->org, 0);
@@ -413,6 +425,8 @@ static void make_release(unsigned org)
 static void make_extend(void)
 {
     const struct shadow_hold *h = any_hold();
+    if (of_optional_parts() && one_in(2))
+        h = recent_hold(has_optional_part);
     if (!h)
         return;
     uint32_t by = one_in(4) ? any_key(h->org) : h->key;

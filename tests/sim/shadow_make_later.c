@@ -51,6 +51,11 @@ struct proto_str many_models(void)
     return (struct proto_str){bytes, (uint32_t)list.n};
 }
 
+bool of_optional_parts(void)
+{
+    return w.seed % 3 == 0;
+}
+
 /* Most of these calls need little, so that their reports often exceed the need. */
 void add_share(struct proto_reserve *v)
 {

@@ -76,6 +76,7 @@ struct proto_str many_models(void);
 void add_shrink(const struct shadow_hold *h, struct proto_extend *v);
 void add_zone(struct proto_org_set *v);
 void add_credit_line(struct proto_org_set *v);
+bool of_optional_parts(void);
 void add_share(struct proto_reserve *v);
 void add_ceiling(struct proto_org_set *v);
 /* names: the budget has the selector `*`. */
