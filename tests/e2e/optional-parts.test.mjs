@@ -60,7 +60,7 @@ test('late reports are charged in full, and the reports and the audit agree', as
         const { calls } = await acme.ctl('calls', '--call', uuidText(assumed.hold));
         return calls.length === 2 && calls;
     });
-    assert.deepEqual(rows.map(({ event, cost }) => [event, cost]), [['corrected', '5.00'], ['assumed', '1.00']]);
+    assert.deepEqual(rows.map(({ event, cost }) => [event, cost]), [['assumed', '1.00'], ['corrected', '5.00']]);
     await cluster.endNode(1);
     const audit = await run(program('holdfast-replay'), ['--data', cluster.dataDir(1), '--json']);
     assert.equal(audit.status, 0, audit.stdout);
