@@ -18,7 +18,8 @@ static const struct {
     {"anyscale avian chutes cloudflare friendli hyperbolic infermatic lepton liquid mancer "
      "nineteen novita octoai recursal sfcompute",
      EDGE_STOPS},
-    /* Each server's source cancels the request of a client that has gone, and none sends a bill. */
+    /* The servers' own code: is_connection_closed in llama.cpp, the request's context in Ollama, and
+     * with_cancellation in vLLM. */
     {"llamacpp ollama vllm", EDGE_STOPS_OWN_MODELS},
 };
 
@@ -33,7 +34,8 @@ static enum edge_stopping stopping_of_name(const char *name)
 /* Returns the name of the preset or kind that the URL's host belongs to, or NULL. */
 static const char *name_of_host(const struct edge_provider *provider)
 {
-    const struct provider_preset *plain = provider_plain_host("", "other", provider->server.base_url);
+    const struct provider_preset *plain =
+        provider_plain_host("", "other", provider->server.base_url);
     if (plain != NULL)
         return plain->name;
     const struct edge_provider_kind *kind = edge_kind_of_url(&provider->url);
