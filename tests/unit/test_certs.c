@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The certificates of a cluster: files and their modes, chains and roles as mbedTLS verifies them,
+ * The certificates of a cluster: files and their modes, chains and roles as OpenSSL verifies them,
  * keys as BearSSL reads them. test_net.c tests handshakes.
  */
+#include <openssl/pem.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -10,15 +11,17 @@
 #include <cmocka.h>
 
 #include "tools/certs/layout.h"
-#include "tools/certs/san.h"
+#include "tools/certs/names.h"
+#include "tools/certs/read.h"
+#include "tools/certs/renew.h"
+#include "tools/certs/show.h"
 #include "tools/certs/store.h"
 
 #include <bearssl.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <mbedtls/oid.h>
-#include <mbedtls/x509_crt.h>
+#include <openssl/x509v3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -75,24 +78,41 @@ static int group_teardown(void **state)
     return 0;
 }
 
-static void read_cert(mbedtls_x509_crt *cert, const char *name)
+static X509 *read_cert(const char *name)
 {
-    mbedtls_x509_crt_init(cert);
-    assert_int_equal(mbedtls_x509_crt_parse_file(cert, path_in(dir, name)), 0);
+    X509 *cert = certs_read(path_in(dir, name));
+    assert_non_null(cert);
+    return cert;
 }
 
-/* mbedTLS's flags for a certificate, a CA, and a host name or NULL; 0: it is valid. */
-static uint32_t verify(const char *name, const char *ca_name, const char *host)
+/* OpenSSL's verdict on a certificate, a CA, and a host name or NULL; 0: it is valid. */
+static int verify(const char *name, const char *ca_name, const char *host)
 {
-    mbedtls_x509_crt cert;
-    mbedtls_x509_crt ca;
-    uint32_t flags = 0;
-    read_cert(&cert, name);
-    read_cert(&ca, ca_name);
-    (void)mbedtls_x509_crt_verify(&cert, &ca, NULL, host, &flags, NULL, NULL);
-    mbedtls_x509_crt_free(&cert);
-    mbedtls_x509_crt_free(&ca);
-    return flags;
+    X509 *cert = read_cert(name);
+    X509_STORE *cas = X509_STORE_new();
+    X509_STORE_CTX *check = X509_STORE_CTX_new();
+    assert_int_equal(X509_STORE_load_file(cas, path_in(dir, ca_name)), 1);
+    assert_int_equal(X509_STORE_CTX_init(check, cas, cert, NULL), 1);
+    X509_STORE_CTX_set_flags(check, X509_V_FLAG_X509_STRICT); /* Python's default since 3.13 */
+    assert_int_equal(X509_VERIFY_PARAM_set1_host(X509_STORE_CTX_get0_param(check), host, 0), 1);
+    assert_true(X509_verify_cert(check) >= 0);
+    const int verdict = X509_STORE_CTX_get_error(check);
+    X509_STORE_CTX_free(check);
+    X509_STORE_free(cas);
+    X509_free(cert);
+    return verdict;
+}
+
+static bool has_bytes(const char *name, const unsigned char *bytes, size_t n)
+{
+    unsigned char *der = NULL;
+    X509 *cert = read_cert(name);
+    const int size = i2d_X509(cert, &der);
+    assert_true(size > 0);
+    const bool has = memmem(der, (size_t)size, bytes, n) != NULL;
+    OPENSSL_free(der);
+    X509_free(cert);
+    return has;
 }
 
 static void F32_certs_chain_to_their_ca_and_no_other(void **state)
@@ -122,12 +142,9 @@ static void F32_certs_carry_ip_addresses(void **state)
 {
     static const unsigned char v4[] = {0x87, 4, 10, 1, 2, 3};
     static const unsigned char loopback[] = {0x87, 4, 127, 0, 0, 1};
-    mbedtls_x509_crt cert;
     (void)state;
-    read_cert(&cert, "edge-1-web.crt");
-    assert_non_null(memmem(cert.v3_ext.p, cert.v3_ext.len, v4, sizeof v4));
-    assert_non_null(memmem(cert.v3_ext.p, cert.v3_ext.len, loopback, sizeof loopback));
-    mbedtls_x509_crt_free(&cert);
+    assert_true(has_bytes("edge-1-web.crt", v4, sizeof v4));
+    assert_true(has_bytes("edge-1-web.crt", loopback, sizeof loopback));
 }
 
 /* RFC 5758, section 3.2. Clients built on rustls refuse such a certificate. */
@@ -137,26 +154,20 @@ static void F32_an_ecdsa_signature_has_no_null_parameter(void **state)
     static const char *const names[] = {"web-ca.crt", "edge-1-web.crt", "node-1.pem"};
     (void)state;
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        mbedtls_x509_crt cert;
-        read_cert(&cert, names[i]);
-        assert_non_null(memmem(cert.raw.p, cert.raw.len, null, sizeof null - 2));
-        assert_null(memmem(cert.raw.p, cert.raw.len, null, sizeof null));
-        mbedtls_x509_crt_free(&cert);
+        assert_true(has_bytes(names[i], null, sizeof null - 2));
+        assert_false(has_bytes(names[i], null, sizeof null));
     }
 }
 
-static int may(const char *name, const char *oid, size_t oid_len)
-{
-    mbedtls_x509_crt cert;
-    int rc;
-    read_cert(&cert, name);
-    rc = mbedtls_x509_crt_check_extended_key_usage(&cert, oid, oid_len);
-    mbedtls_x509_crt_free(&cert);
-    return rc == 0;
-}
+enum { SERVER = XKU_SSL_SERVER, CLIENT = XKU_SSL_CLIENT };
 
-#define SERVER MBEDTLS_OID_SERVER_AUTH, MBEDTLS_OID_SIZE(MBEDTLS_OID_SERVER_AUTH)
-#define CLIENT MBEDTLS_OID_CLIENT_AUTH, MBEDTLS_OID_SIZE(MBEDTLS_OID_CLIENT_AUTH)
+static bool may(const char *name, uint32_t usage)
+{
+    X509 *cert = read_cert(name);
+    const bool has = (X509_get_extended_key_usage(cert) & usage) != 0;
+    X509_free(cert);
+    return has;
+}
 
 static void F32_an_edge_cannot_pose_as_a_ledger_node(void **state)
 {
@@ -173,8 +184,6 @@ static void F32_keys_are_private_and_no_two_serials_equal(void **state)
     static const char *const secret[] = {"peer-ca.key", "client-ca.key",  "web-ca.key", "ctl.pem",
                                          "node-1.pem",  "edge-1-web.key", "edge-1.pem"};
     struct stat st;
-    mbedtls_x509_crt one;
-    mbedtls_x509_crt two;
     (void)state;
     for (size_t i = 0; i < sizeof secret / sizeof secret[0]; i++) {
         assert_int_equal(stat(path_in(dir, secret[i]), &st), 0);
@@ -182,13 +191,13 @@ static void F32_keys_are_private_and_no_two_serials_equal(void **state)
     }
     assert_int_equal(stat(path_in(dir, "peer-ca.crt"), &st), 0);
     assert_int_equal(st.st_mode & 07777, 0644);
-    read_cert(&one, "node-1.pem");
-    read_cert(&two, "node-2.pem");
-    assert_int_equal(one.serial.len, 16);
-    assert_int_equal(two.serial.len, 16);
-    assert_memory_not_equal(one.serial.p, two.serial.p, 16);
-    mbedtls_x509_crt_free(&one);
-    mbedtls_x509_crt_free(&two);
+    X509 *one = read_cert("node-1.pem"), *two = read_cert("node-2.pem");
+    assert_int_equal(ASN1_STRING_length(X509_get0_serialNumber(one)), 16);
+    assert_int_equal(ASN1_STRING_length(X509_get0_serialNumber(two)), 16);
+    assert_int_not_equal(ASN1_INTEGER_cmp(X509_get0_serialNumber(one), X509_get0_serialNumber(two)),
+                         0);
+    X509_free(one);
+    X509_free(two);
 }
 
 static void F32_existing_files_are_kept_without_force(void **state)
@@ -228,9 +237,9 @@ static void F32_one_more_certificate_joins_later(void **state)
 
 static void F32_bad_requests_name_their_cause(void **state)
 {
-    static const char *const bad_hosts[] = {"",         "a b",   "-x.test", "x-.test",
-                                            "a..b",     "1.2.3", "*",       "300.1.1.1",
-                                            "a.*.test", "x\n",   "a_b.test"};
+    static const char *const bad_hosts[] = {"",         "a b",   "-x.test",  "x-.test",
+                                            "a..b",     "1.2.3", "*",        "300.1.1.1",
+                                            "a.*.test", "x\n",   "a_b.test", "a.test,DNS:b.test"};
     static const char *const bad_names[] = {"", "../x", "a/b", "-a", ".a", "a b", "a,CN=b"};
     static struct certs_files files;
     static struct certs_san san;
@@ -238,7 +247,7 @@ static void F32_bad_requests_name_their_cause(void **state)
     struct certs_options options = {.dir = dir, .days = 30};
     (void)state;
     for (size_t i = 0; i < sizeof bad_hosts / sizeof bad_hosts[0]; i++) {
-        assert_int_equal(certs_san_encode(&bad_hosts[i], 1, &san, &error), -EINVAL);
+        assert_int_equal(certs_san_make(&bad_hosts[i], 1, &san, &error), -EINVAL);
         assert_non_null(strstr(error.text, "neither a DNS name nor an IP address"));
     }
     for (size_t i = 0; i < sizeof bad_names / sizeof bad_names[0]; i++)
@@ -288,7 +297,119 @@ static void F32_a_damaged_ca_is_refused(void **state)
     remove_folder(folder);
 }
 
-/* The edge's TLS is BearSSL, so BearSSL must be able to read the web key. */
+static void F32_a_certificate_has_only_its_alternative_names(void **state)
+{
+    static const char *const has[] = {"API.example.test", "10.1.2.3", "0:0::1",
+                                      "eu.edge.example.test", "*.edge.example.test"};
+    static const char *const lacks[] = {"",         "example.test",          ".example.test",
+                                        "10.1.2.4", "a.b.edge.example.test", "edge.example.test"};
+    (void)state;
+    for (size_t i = 0; i < sizeof has / sizeof *has; i++)
+        if (!certs_has_name(path_in(dir, "edge-1-web.crt"), has[i]))
+            fail_msg("it lacks %s", has[i]);
+    for (size_t i = 0; i < sizeof lacks / sizeof *lacks; i++)
+        if (certs_has_name(path_in(dir, "edge-1-web.crt"), lacks[i]))
+            fail_msg("it has %s", lacks[i]);
+    assert_false(certs_has_name(path_in(dir, "peer-ca.crt"), "peer-ca.holdfast"));
+    assert_false(certs_has_name(path_in(dir, "missing.crt"), "localhost"));
+}
+
+static void F32_the_longest_list_of_names_fits(void **state)
+{
+    static char names[CERTS_HOSTS_MAX][CERTS_HOST_MAX + 1];
+    static struct certs_pair ca, leaf;
+    static struct certs_san san;
+    const char *hosts[CERTS_HOSTS_MAX];
+    struct certs_error error;
+    char name[CERTS_NAME_MAX + 1];
+    (void)state;
+    (void)snprintf(name, sizeof name, "n%0*d", CERTS_NAME_MAX - 1, 0);
+    for (int i = 0; i < CERTS_HOSTS_MAX; i++) {
+        (void)snprintf(names[i], sizeof names[i], "%s.%s.h%026d", name, name, i % 100);
+        hosts[i] = names[i];
+    }
+    const struct certs_request request = {.common_name = name,
+                                          .hosts = hosts,
+                                          .n_hosts = CERTS_HOSTS_MAX,
+                                          .usage = CERTS_SERVER | CERTS_CLIENT,
+                                          .days = 1};
+    assert_int_equal(certs_san_make(hosts, CERTS_HOSTS_MAX, &san, &error), 0);
+    assert_int_equal(strlen(san.text), CERTS_SAN_MAX - 1);
+    assert_int_equal(certs_ca_make(name, &ca, &error), 0);
+    assert_int_equal(certs_issue(&ca, &request, &leaf, &error), 0);
+    strcat(names[0], "x");
+    assert_int_equal(certs_issue(&ca, &request, &leaf, &error), -EINVAL);
+    assert_string_equal(error.text, "the host names together are too long");
+}
+
+static void F32_a_renewal_adds_names_and_keeps_key_and_role(void **state)
+{
+    static const char *const hosts[] = {"api.example.test", "new.example.test", "fd00::7"};
+    static struct certs_names before, after;
+    struct certs_error error;
+    (void)state;
+    X509 *old = read_cert("edge-2-web.crt");
+    certs_read_names(path_in(dir, "edge-2-web.crt"), &before);
+    assert_int_equal(certs_renew_with_hosts(dir, path_in(dir, "edge-2-web.crt"), hosts, 1, &error),
+                     CERTS_NOT_DUE);
+    assert_int_equal(certs_renew_with_hosts(dir, path_in(dir, "edge-2-web.crt"), hosts, 3, &error),
+                     CERTS_RENEWED);
+    certs_read_names(path_in(dir, "edge-2-web.crt"), &after);
+    assert_int_equal(after.n, before.n + 2);
+    assert_string_equal(after.name[after.n - 1], "fd00::7");
+    assert_int_equal(verify("edge-2-web.crt", "web-ca.crt", "new.example.test"), 0);
+    assert_int_equal(verify("edge-2-web.crt", "web-ca.crt", "localhost"), 0);
+    assert_true(may("edge-2-web.crt", SERVER) && !may("edge-2-web.crt", CLIENT));
+    X509 *renewed = read_cert("edge-2-web.crt");
+    assert_int_equal(EVP_PKEY_eq(X509_get0_pubkey(old), X509_get0_pubkey(renewed)), 1);
+    assert_int_equal(X509_get_ext_count(renewed), X509_get_ext_count(old));
+    X509_free(renewed);
+    X509_free(old);
+}
+
+/* The names and key ids of such a certificate are those of a genuine one. */
+static void F32_a_changed_certificate_is_not_renewed(void **state)
+{
+    static const char *const host = "new.example.test";
+    struct certs_error error;
+    (void)state;
+    X509 *cert = read_cert("edge-1.pem");
+    EVP_PKEY *other = EVP_EC_gen("P-256");
+    assert_true(X509_sign(cert, other, EVP_sha256()) > 0);
+    FILE *file = fopen(path_in(dir, "changed.cer"), "w");
+    assert_int_equal(PEM_write_X509(file, cert), 1);
+    assert_int_equal(fclose(file), 0);
+    assert_true(certs_is_issued_by(dir, path_in(dir, "edge-1.pem")));
+    assert_false(certs_is_issued_by(dir, path_in(dir, "changed.cer")));
+    assert_int_equal(certs_renew_with_hosts(dir, path_in(dir, "changed.cer"), &host, 1, &error),
+                     CERTS_NO_CA);
+    EVP_PKEY_free(other);
+    X509_free(cert);
+}
+
+static void F32_show_reads_pem_and_der(void **state)
+{
+    static struct certs_list list;
+    struct certs_error error;
+    char folder[64];
+    (void)state;
+    make_folder(folder, sizeof folder);
+    X509 *cert = read_cert("node-1.pem");
+    FILE *der = fopen(path_in(folder, "a.crt"), "w"), *pem = fopen(path_in(folder, "b.pem"), "w");
+    assert_true(i2d_X509_fp(der, cert) == 1 && PEM_write_X509(pem, cert) == 1);
+    assert_true(fclose(der) == 0 && fclose(pem) == 0);
+    assert_int_equal(certs_show(folder, &list, &error), 0);
+    assert_int_equal(list.n, 2);
+    for (size_t i = 0; i < list.n; i++) {
+        assert_string_equal(list.one[i].subject, "CN=node-1.peer.holdfast, O=Holdfast");
+        assert_string_equal(list.one[i].issuer, "CN=peer-ca.holdfast, O=Holdfast");
+        assert_int_equal(list.one[i].ends_s, net_dates_of_file(path_in(dir, "node-1.pem")).ends_s);
+    }
+    X509_free(cert);
+    remove_folder(folder);
+}
+
+/* The edge checks its key files with BearSSL. */
 static void push_key(void *decoder, const void *bytes, size_t len)
 {
     br_skey_decoder_push(decoder, bytes, len);
@@ -341,6 +462,11 @@ int main(void)
         cmocka_unit_test(F32_one_more_certificate_joins_later),
         cmocka_unit_test(F32_bad_requests_name_their_cause),
         cmocka_unit_test(F32_a_damaged_ca_is_refused),
+        cmocka_unit_test(F32_a_certificate_has_only_its_alternative_names),
+        cmocka_unit_test(F32_the_longest_list_of_names_fits),
+        cmocka_unit_test(F32_a_renewal_adds_names_and_keeps_key_and_role),
+        cmocka_unit_test(F32_a_changed_certificate_is_not_renewed),
+        cmocka_unit_test(F32_show_reads_pem_and_der),
         cmocka_unit_test(F32_bearssl_reads_the_web_key),
     };
     return cmocka_run_group_tests_name("certs", tests, group_setup, group_teardown);

@@ -56,8 +56,8 @@ int certs_issue(const struct certs_pair *ca, const struct certs_request *request
 /* A certificate with the names, key and extensions of `old`, valid for so many days from now. The
  * caller has checked that ca signed the old one. `san` replaces the names, unless it is NULL. */
 struct certs_san;
-struct mbedtls_x509_crt;
-int certs_extend(const struct certs_pair *ca, struct mbedtls_x509_crt *old, int days,
+struct x509_st; /* OpenSSL's X509 */
+int certs_extend(const struct certs_pair *ca, const struct x509_st *old, int days,
                  const struct certs_san *san, char cert_pem[CERTS_PEM_MAX],
                  struct certs_error *error) __attribute__((warn_unused_result));
 

@@ -2,13 +2,11 @@
 #include "tools/certs/renew.h"
 
 #include "proto/base/clock.h"
-#include "proto/net/dates.h"
 #include "tools/certs/names.h"
-#include "tools/certs/san.h"
+#include "tools/certs/read.h"
 #include "tools/certs/store.h"
 
 #include <errno.h>
-#include <mbedtls/x509_crt.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -27,7 +25,7 @@ struct renewal {
     char dir[CERTS_PATH_MAX];
     const char *name;
     char text[FILE_MAX], renewed[FILE_MAX + CERTS_PEM_MAX]; /* Both may include the key. */
-    mbedtls_x509_crt old;
+    X509 *old;
     struct certs_pair ca;
     struct net_dates dates, ca_dates;
     int64_t now_s;
@@ -43,27 +41,15 @@ static bool is_due(struct net_dates d, int64_t now_s)
     return left_s < (int64_t)CERTS_RENEW_DAYS * DAY_S && left_s < (d.ends_s - d.begins_s) / 3;
 }
 
-static bool parse(mbedtls_x509_crt *crt, const char *pem)
-{
-    return mbedtls_x509_crt_parse(crt, (const unsigned char *)pem, strlen(pem) + 1) == 0;
-}
-
 /* The services' user owns the file. So only the signature shows that its names are genuine. */
 static bool ca_has_signed(struct renewal *r)
 {
-    const uint32_t of_dates = MBEDTLS_X509_BADCERT_EXPIRED | MBEDTLS_X509_BADCERT_FUTURE;
-    uint32_t faults = UINT32_MAX;
-    mbedtls_x509_crt ca, leaf;
-    mbedtls_x509_crt_init(&ca);
-    mbedtls_x509_crt_init(&leaf);
-    if (parse(&ca, r->ca.cert_pem) &&
-        mbedtls_x509_crt_parse_der(&leaf, r->old.raw.p, r->old.raw.len) == 0) {
-        (void)mbedtls_x509_crt_verify(&leaf, &ca, NULL, NULL, &faults, NULL, NULL);
-        r->ca_dates = net_dates_of(ca.raw.p, ca.raw.len);
-    }
-    mbedtls_x509_crt_free(&leaf);
-    mbedtls_x509_crt_free(&ca);
-    return (faults & ~of_dates) == 0;
+    X509 *ca = certs_parse(r->ca.cert_pem);
+    if (ca == NULL)
+        return false;
+    r->ca_dates = certs_dates_of(ca);
+    X509_free(ca);
+    return certs_is_signed_by(r->old, r->ca.cert_pem);
 }
 
 /* Loads the certificate of the CA. Returns the name of its key file, or NULL if there is no CA. */
@@ -124,10 +110,11 @@ static int renew(struct renewal *r, const char *ca_dir, struct certs_error *erro
     int rc = certs_store_read(r->dir, r->name, r->text, sizeof r->text, error);
     if (rc != 0)
         return rc;
-    if (!parse(&r->old, r->text))
+    r->old = certs_parse(r->text);
+    if (r->old == NULL)
         return certs_fail(error, -EINVAL, "%s/%s: no certificate can be read from it", r->dir,
                           r->name);
-    r->dates = net_dates_of(r->old.raw.p, r->old.raw.len);
+    r->dates = certs_dates_of(r->old);
     if (r->san == NULL && !is_due(r->dates, r->now_s))
         return CERTS_NOT_DUE;
     rc = load_ca(r, ca_dir, error);
@@ -138,7 +125,7 @@ static int renew(struct renewal *r, const char *ca_dir, struct certs_error *erro
     const int days = choose_days(r, error);
     if (days < 0)
         return days;
-    rc = certs_extend(&r->ca, &r->old, days, r->san, cert, error);
+    rc = certs_extend(&r->ca, r->old, days, r->san, cert, error);
     if (rc == 0)
         rc = replace(r, cert, error);
     return rc == 0 ? CERTS_RENEWED : rc;
@@ -150,9 +137,8 @@ static int renew_file(const char *ca_dir, const char *path, const struct certs_s
     const char *slash = strrchr(path, '/');
     struct renewal r = {.name = slash + 1, .now_s = base_wall_us() / 1000000, .san = san};
     (void)snprintf(r.dir, sizeof r.dir, "%.*s", (int)(slash - path), path);
-    mbedtls_x509_crt_init(&r.old);
     const int rc = renew(&r, ca_dir, error);
-    mbedtls_x509_crt_free(&r.old);
+    X509_free(r.old);
     explicit_bzero(&r, sizeof r);
     return rc;
 }
@@ -182,7 +168,7 @@ int certs_renew_with_hosts(const char *ca_dir, const char *path, const char *con
     }
     if (n == old.n)
         return certs_renew(ca_dir, path, error);
-    const int rc = certs_san_encode(names, n, &san, error);
+    const int rc = certs_san_make(names, n, &san, error);
     if (rc != 0)
         return rc;
     return renew_file(ca_dir, path, &san, error);
@@ -191,10 +177,8 @@ int certs_renew_with_hosts(const char *ca_dir, const char *path, const char *con
 bool certs_is_issued_by(const char *ca_dir, const char *path)
 {
     struct certs_error error;
-    struct renewal r = {0};
-    mbedtls_x509_crt_init(&r.old);
-    const bool issued =
-        mbedtls_x509_crt_parse_file(&r.old, path) == 0 && find_ca(&r, ca_dir, &error) != NULL;
-    mbedtls_x509_crt_free(&r.old);
+    struct renewal r = {.old = certs_read(path)};
+    const bool issued = r.old != NULL && find_ca(&r, ca_dir, &error) != NULL;
+    X509_free(r.old);
     return issued;
 }

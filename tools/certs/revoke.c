@@ -3,6 +3,7 @@
 
 #include "proto/base/typed.h"
 #include "proto/net/revoked.h"
+#include "proto/text.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -18,12 +19,6 @@ const char certs_revoked_head[] =
     "# Certificates with these keys are refused. 'holdfastctl certs revoke' adds to this list.\n"
     "# Nodes and edges read it again when it changes.\n";
 
-static bool is_key(const char *text)
-{
-    return strlen(text) == CERTS_KEY_TEXT - 1 &&
-           strspn(text, "0123456789abcdefABCDEF") == CERTS_KEY_TEXT - 1;
-}
-
 static int add_file(struct certs_keys *keys, const char *path, struct certs_error *error)
 {
     uint8_t id[NET_KEY_ID_BYTES];
@@ -31,8 +26,8 @@ static int add_file(struct certs_keys *keys, const char *path, struct certs_erro
     if (net_revoked_key_id(id, path, why) != 0)
         return certs_fail(error, -EINVAL, "%s", why);
     (void)snprintf(keys->one[keys->n].file, CERTS_PATH_MAX, "%s", path);
-    for (unsigned i = 0; i < sizeof id; i++)
-        (void)snprintf(&keys->one[keys->n].key[2 * i], 3, "%02x", id[i]);
+    struct proto_text key = proto_text_over(keys->one[keys->n].key, CERTS_KEY_TEXT);
+    proto_text_hex(&key, id, sizeof id);
     keys->n++;
     return 0;
 }
@@ -42,9 +37,10 @@ static int find_keys(const char *dir, const char *what, struct certs_keys *keys,
 {
     static const char *const ends[] = {".pem", "-client.pem"};
     char path[CERTS_PATH_MAX];
+    uint8_t id[NET_KEY_ID_BYTES];
     int rc = 0;
     keys->n = 0;
-    if (is_key(what)) {
+    if (proto_hex_parse(proto_str_of(what), id, sizeof id)) {
         keys->one[0].file[0] = '\0';
         memcpy(keys->one[keys->n++].key, what, CERTS_KEY_TEXT);
         return 0;
@@ -77,10 +73,7 @@ static void sign(const char *dir, struct certs_keys *keys)
     const int rc = net_identity_load(&ca, cert, key, keys->not_signed, sizeof keys->not_signed);
     for (size_t i = 0; rc == 0 && i < keys->n; i++) {
         struct net_revocation *r = &keys->one[i].revocation;
-        for (size_t k = 0; k < sizeof r->key; k++) {
-            const char digits[] = {keys->one[i].key[2 * k], keys->one[i].key[2 * k + 1], '\0'};
-            r->key[k] = (uint8_t)strtoul(digits, NULL, 16);
-        }
+        (void)proto_hex_parse(proto_str_of(keys->one[i].key), r->key, sizeof r->key);
         if (!net_revocation_sign(r, &ca))
             (void)snprintf(keys->not_signed, sizeof keys->not_signed,
                            "the key of the client CA is not on the curve P-256");
@@ -101,9 +94,9 @@ enum { SIGNATURE_TEXT = sizeof NET_REVOKED_MARK + (size_t)2 * NET_SIGNATURE_BYTE
 
 static void print_signature(const struct net_revocation *r, char out[SIGNATURE_TEXT])
 {
-    char *digits = stpcpy(out, NET_REVOKED_MARK);
-    for (size_t i = 0; i < sizeof r->signature; i++)
-        (void)snprintf(digits + 2 * i, 3, "%02x", r->signature[i]);
+    struct proto_text t = proto_text_over(out, SIGNATURE_TEXT);
+    proto_text_put(&t, NET_REVOKED_MARK);
+    proto_text_hex(&t, r->signature, sizeof r->signature);
 }
 
 int certs_keys_revoke(const char *dir, const struct certs_keys *keys, struct certs_error *error)

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/certs/show.h"
 
-#include "proto/net/pem.h"
+#include "tools/certs/read.h"
 
 #include <dirent.h>
 #include <errno.h>
-#include <mbedtls/x509_crt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 static bool is_certificate(const char *name)
 {
@@ -17,40 +15,42 @@ static bool is_certificate(const char *name)
     return n > 4 && (strcmp(name + n - 4, ".pem") == 0 || strcmp(name + n - 4, ".crt") == 0);
 }
 
-static int64_t unix_time(const mbedtls_x509_time *t)
+static X509 *read_der(const char *path)
 {
-    struct tm tm = {.tm_year = t->year - 1900,
-                    .tm_mon = t->mon - 1,
-                    .tm_mday = t->day,
-                    .tm_hour = t->hour,
-                    .tm_min = t->min,
-                    .tm_sec = t->sec};
-    return (int64_t)timegm(&tm);
+    BIO *file = BIO_new_file(path, "rb");
+    X509 *cert = file != NULL ? d2i_X509_bio(file, NULL) : NULL;
+    BIO_free(file);
+    return cert;
+}
+
+/* Writes "CN=node-1.peer.holdfast, O=Holdfast", as far as it fits. Only ASCII stays unescaped. */
+static void print_name(const X509_NAME *name, char *out, int cap)
+{
+    const unsigned long format = XN_FLAG_SEP_CPLUS_SPC | ASN1_STRFLGS_UTF8_CONVERT |
+                                 ASN1_STRFLGS_ESC_CTRL | ASN1_STRFLGS_ESC_MSB;
+    BIO *text = BIO_new(BIO_s_mem());
+    if (text == NULL || X509_NAME_print_ex(text, name, 0, format) < 0 ||
+        BIO_gets(text, out, cap) <= 0)
+        out[0] = '\0';
+    BIO_free(text);
 }
 
 static int show_one(const char *dir, const char *file, struct certs_shown *out,
                     struct certs_error *error)
 {
     char path[CERTS_PATH_MAX];
-    mbedtls_x509_crt crt;
     if (snprintf(path, sizeof path, "%s/%s", dir, file) >= (int)sizeof path ||
         snprintf(out->file, sizeof out->file, "%s", file) >= (int)sizeof out->file)
         return certs_fail(error, -ENAMETOOLONG, "%s/%s: the path is too long", dir, file);
-    mbedtls_x509_crt_init(&crt);
-    char why[BASE_TYPED_WHY], *pem = pem_text_read(path, PEM_FILE_BYTES_MAX, why);
-    int rc = pem ? mbedtls_x509_crt_parse(&crt, (const unsigned char *)pem, strlen(pem) + 1)
-                 : mbedtls_x509_crt_parse_file(&crt, path); /* DER */
-    base_typed_free(pem);
-    if (rc != 0) {
-        mbedtls_x509_crt_free(&crt);
+    X509 *cert = certs_read(path);
+    if (cert == NULL)
+        cert = read_der(path);
+    if (cert == NULL)
         return certs_fail(error, -EINVAL, "%s: no certificate can be read from it", path);
-    }
-    if (mbedtls_x509_dn_gets(out->subject, sizeof out->subject, &crt.subject) < 0)
-        out->subject[0] = '\0';
-    if (mbedtls_x509_dn_gets(out->issuer, sizeof out->issuer, &crt.issuer) < 0)
-        out->issuer[0] = '\0';
-    out->ends_s = unix_time(&crt.valid_to);
-    mbedtls_x509_crt_free(&crt);
+    print_name(X509_get_subject_name(cert), out->subject, sizeof out->subject);
+    print_name(X509_get_issuer_name(cert), out->issuer, sizeof out->issuer);
+    out->ends_s = certs_dates_of(cert).ends_s;
+    X509_free(cert);
     return 0;
 }
 
