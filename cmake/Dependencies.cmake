@@ -61,7 +61,6 @@ list(APPEND HOLDFAST_STATIC raft)
 hf_library(raft raft.h raft)
 hf_library(lmdb lmdb.h lmdb)
 hf_library(bearssl bearssl.h bearssl)
-hf_library(nettle nettle/sha2.h nettle)
 hf_library(sodium sodium.h sodium)
 hf_library(uv uv.h uv)
 hf_library(llhttp llhttp.h llhttp)
@@ -79,15 +78,6 @@ hf_library(csv csv.h csv)
 hf_library(yaml yaml.h yaml)
 hf_library(sqlite sqlite3.h sqlite3)
 hf_library(nng nng/nng.h nng)
-hf_library(mbedtls mbedtls/x509_crt.h mbedtls mbedx509 mbedcrypto)
-
-# mbedTLS 4 has no public ecp.h or sha256.h, which tools/certs includes.
-hf_header_version(mbedtls_version MBEDTLS_VERSION_STRING
-                  ${HF_mbedtls_INCLUDE}/mbedtls/build_info.h ${HF_mbedtls_INCLUDE}/mbedtls/version.h)
-if(mbedtls_version VERSION_LESS 2.28 OR mbedtls_version VERSION_GREATER_EQUAL 4)
-    message(FATAL_ERROR
-        "mbedTLS 2.28 or 3.x is required (found: '${mbedtls_version}'): run tools/setup")
-endif()
 
 # edge/dialect/lift.c writes the private fields str_pool and alc of yyjson's document, which any
 # release may change. So it is switched off for untested versions. Before you raise yyjson_untested,

@@ -8,7 +8,7 @@ foreach(folder admin audio base batch billing cloud cost courier dialect exchang
     add_subdirectory(${folder})
 endforeach()
 target_link_libraries(holdfast_edge PUBLIC holdfast_admin holdfast_https holdfast_client holdfast_metrics holdfast_proto holdfast_vault hf::curl
-                                           holdfast_provider holdfast_prices holdfast_scan holdfast_url hf::nettle hf::sodium hf::utf8proc hf::yyjson hf::uv)
+                                           holdfast_provider holdfast_prices holdfast_scan holdfast_url hf::sodium hf::utf8proc hf::yyjson hf::uv)
 
 add_subdirectory(web)
 target_link_libraries(holdfast_edge PUBLIC holdfast_web)

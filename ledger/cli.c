@@ -374,10 +374,10 @@ static void put_identity_as_json(const struct inspection *found)
     (void)printf(",\"token_fingerprints\":[");
     for (unsigned i = 0; i < found->n_tokens; i++)
         (void)printf("%s\"%s\"", i > 0 ? "," : "", found->tokens[i].text);
-    (void)printf("],\"sealed_providers\":\"");
-    for (size_t i = 0; i < found->sealed_providers_n; i++)
-        (void)printf("%02x", found->sealed_providers[i]);
-    (void)printf("\"");
+    static char hex[2 * sizeof found->sealed_providers + 1];
+    struct proto_text t = proto_text_over(hex, sizeof hex);
+    proto_text_hex(&t, found->sealed_providers, found->sealed_providers_n);
+    (void)printf("],\"sealed_providers\":\"%s\"", hex);
 }
 
 static void put_inspection_as_json(const char *dir, const struct inspection *found,

@@ -12,7 +12,7 @@ target_link_libraries(holdfast_url PUBLIC holdfast_base PRIVATE hf::curl)
 add_library(holdfast_proto STATIC access.c alert.c batch.c budget.c chain.c child_key.c codes.c
     command.c envelope.c family.c forecast.c guardrail.c hash.c hash_many.c health.c key.c level.c money.c
     price.c query.c reshape.c result.c role.c text.c usage.c window.c wire.c zone.c)
-target_link_libraries(holdfast_proto PUBLIC holdfast_base hf::msgpack PRIVATE hf::crypto)
+target_link_libraries(holdfast_proto PUBLIC holdfast_base hf::msgpack PRIVATE hf::crypto hf::sodium)
 
 # For programs that seal or open what the ledger may only keep. The ledger does not link it.
 add_library(holdfast_vault STATIC address.c alias.c foreign.c providers_key.c vault.c)

@@ -3,20 +3,15 @@
 
 #include "proto/hash.h"
 
-static void base64url(const uint8_t *p, size_t n, char *out)
+#include <sodium/utils.h>
+
+enum { SECRET_BYTES = 32 };
+
+static void put_secret(const uint8_t secret[SECRET_BYTES], char *out)
 {
-    static const char alphabet[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    uint32_t bits = 0;
-    unsigned have = 0;
-    for (size_t i = 0; i < n; i++) {
-        bits = bits << 8 | p[i];
-        for (have += 8; have >= 6; have -= 6)
-            *out++ = alphabet[bits >> (have - 6) & 63];
-    }
-    if (have > 0)
-        *out++ = alphabet[bits << (6 - have) & 63];
-    *out = '\0';
+    const int variant = sodium_base64_VARIANT_URLSAFE_NO_PADDING;
+    sodium_bin2base64(out, sodium_base64_encoded_len(SECRET_BYTES, variant), secret, SECRET_BYTES,
+                      variant);
 }
 
 void proto_key_make(const uint8_t random_public[8], const uint8_t random_secret[32],
@@ -28,19 +23,19 @@ void proto_key_make(const uint8_t random_public[8], const uint8_t random_secret[
     for (int i = 0; i < 8; i++)
         out[10 + i] = alphabet[random_public[i] & 31];
     out[18] = '-';
-    base64url(random_secret, 32, out + 19);
+    put_secret(random_secret, out + 19);
 }
 
 void proto_operator_make(const uint8_t random_secret[32], char out[PROTO_OPERATOR_TEXT_LEN + 1])
 {
     memcpy(out, "op-hf-", 6);
-    base64url(random_secret, 32, out + 6);
+    put_secret(random_secret, out + 6);
 }
 
 void proto_service_make(const uint8_t random_secret[32], char out[PROTO_OPERATOR_TEXT_LEN + 1])
 {
     memcpy(out, "sv-hf-", 6);
-    base64url(random_secret, 32, out + 6);
+    put_secret(random_secret, out + 6);
 }
 
 void proto_admin_make(const uint8_t random_public[8], const uint8_t random_secret[32],
@@ -61,7 +56,7 @@ void proto_scim_make(const uint8_t random_public[8], const uint8_t random_secret
 void proto_web_make(const uint8_t random_secret[32], char out[PROTO_OPERATOR_TEXT_LEN + 1])
 {
     memcpy(out, "wb-hf-", 6);
-    base64url(random_secret, 32, out + 6);
+    put_secret(random_secret, out + 6);
 }
 
 bool proto_key_public(struct proto_str key, struct proto_str *public_part)

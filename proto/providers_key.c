@@ -3,6 +3,7 @@
 
 #include "proto/base/bytes.h"
 #include "proto/base/random.h"
+#include "proto/text.h"
 
 #include <sodium.h>
 #include <stdlib.h>
@@ -111,6 +112,7 @@ void providers_id_secret(char out[PROVIDERS_ID_SECRET_TEXT])
 {
     uint8_t secret[PROVIDERS_ID_SECRET_TEXT / 2];
     base_random(secret, sizeof secret);
-    sodium_bin2hex(out, PROVIDERS_ID_SECRET_TEXT, secret, sizeof secret);
+    struct proto_text t = proto_text_over(out, PROVIDERS_ID_SECRET_TEXT);
+    proto_text_hex(&t, secret, sizeof secret);
     sodium_memzero(secret, sizeof secret);
 }

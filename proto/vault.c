@@ -39,8 +39,9 @@ void vault_make(char text[VAULT_FILE_TEXT])
     uint8_t key[32];
     CHECK(sodium_init() >= 0);
     randombytes_buf(key, sizeof key);
-    sodium_bin2hex(text, VAULT_FILE_TEXT, key, sizeof key);
-    memcpy(text + 64, "\n", 2);
+    struct proto_text t = proto_text_over(text, VAULT_FILE_TEXT);
+    proto_text_hex(&t, key, sizeof key);
+    proto_text_put(&t, "\n");
     sodium_memzero(key, sizeof key);
 }
 

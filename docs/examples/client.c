@@ -3,10 +3,10 @@
  * the messages, and the four rules that a real client must also follow.
  */
 #include <msgpack.h>
-#include <nettle/sha2.h>
 #include <nng/nng.h>
 #include <nng/protocol/reqrep0/req.h>
 #include <nng/supplemental/tls/tls.h>
+#include <openssl/sha.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -99,7 +99,6 @@ static msgpack_unpacked ask(const msgpack_sbuffer *command)
 int main(int argc, char **argv)
 {
     unsigned char key[32], token[32], hold[16], id[16], org[16];
-    struct sha256_ctx sha;
     nng_tls_config *tls;
     nng_dialer dialer;
     const char *secret = getenv("HOLDFAST_API_KEY"), *u = argc == 6 ? argv[5] : "";
@@ -121,9 +120,7 @@ int main(int argc, char **argv)
     check(nng_dialer_set_ptr(dialer, NNG_OPT_TLS_CONFIG, tls), "TLS");
     check(nng_dialer_start(dialer, 0), argv[1]);
 
-    sha256_init(&sha);
-    sha256_update(&sha, strlen(secret), (const uint8_t *)secret);
-    sha256_digest(&sha, sizeof key, key);
+    SHA256((const unsigned char *)secret, strlen(secret), key);
     if (getrandom(token, sizeof token, 0) != sizeof token)
         return 1;
 

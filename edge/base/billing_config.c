@@ -8,6 +8,7 @@
 #include "edge/oidc/oidc.h"
 #include "edge/service/section.h"
 #include "edge/target/provider.h"
+#include "proto/base/url.h"
 #include "proto/text/plain.h"
 
 #include <errno.h>
@@ -90,9 +91,9 @@ static int read_url(struct fetch_server *server, struct base_conf *conf, char *e
     const char *url = base_conf_get(conf, section, "api_url");
     if (url == NULL)
         url = "https://api.stripe.com";
-    const bool valid = oidc_url_valid(url, server->proxy.url == NULL);
-    const char *host = valid ? strstr(url, "://") + 3 : url, *rest = host + strcspn(host, "/?");
-    if (!valid || (*rest != '\0' && strcmp(rest, "/") != 0))
+    const char *rest = base_url_path(url);
+    if (!oidc_url_valid(url, server->proxy.url == NULL) ||
+        (*rest != '\0' && strcmp(rest, "/") != 0))
         return base_conf_fail(conf, section, "api_url", error,
                               "expected https://HOST[:PORT]; http:// works only on loopback, "
                               "without a proxy");

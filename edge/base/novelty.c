@@ -4,6 +4,7 @@
 #include "edge/base/novelty.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/hash.h"
 
 #include <pthread.h>
 #include <stdio.h>
@@ -52,12 +53,8 @@ static bool has_labels(const struct counter *c, const char *first, const char *s
  * share lines differently in each minute. */
 static bool takes_line(struct table *table, const char *first, const char *second)
 {
-    const uint64_t turn = base_mono_ms() / TURN_MS, mix = UINT64_C(0x9e3779b97f4a7c15);
-    uint64_t hash = turn * mix;
-    for (const char *p = first; *p != '\0'; p++)
-        hash = (hash ^ (unsigned char)*p) * mix;
-    for (const char *p = second; *p != '\0'; p++)
-        hash = (hash ^ (unsigned char)*p) * mix;
+    const uint64_t turn = base_mono_ms() / TURN_MS;
+    const uint64_t hash = base_hash_text(base_hash_text(turn, first), second);
     const uint64_t line = UINT64_C(1) << (hash >> (64 - TURN_BITS));
     const uint64_t taken = table->turn == turn ? table->taken : 0;
     table->turn = turn;

@@ -9,9 +9,12 @@
 
 enum { URL_MAX = 2048, CREDENTIAL_MAX = 4096, KEEP_ALIVE_MS = 15000, TIMEOUT_MAX_MS = 60000 };
 
+enum { GRPC_PORT = 4317 };
+
 static const char section[] = "otel";
 
-static int read_endpoint(struct fetch_server *s, struct base_conf *conf, char *error)
+static int read_endpoint(struct fetch_server *s, struct base_url *parsed, struct base_conf *conf,
+                         char *error)
 {
     const size_t path = strlen(EDGE_OTEL_PATH);
     const char *url;
@@ -20,19 +23,17 @@ static int read_endpoint(struct fetch_server *s, struct base_conf *conf, char *e
         rc = base_conf_fits(conf, section, "endpoint", URL_MAX, error);
     if (rc < 0)
         return rc;
-    const bool http = strncmp(url, "http://", 7) == 0 || strncmp(url, "https://", 8) == 0;
-    const char *host = http ? strstr(url, "://") + 3 : "";
-    if (*host == '\0' || *host == '/' || strpbrk(host, "@?# ") != NULL)
+    if (!edge_url_read(parsed, url) || strpbrk(parsed->path, "@?# ") != NULL)
         return base_conf_fail(conf, section, "endpoint", error,
                               "expected http(s)://HOST[:PORT][/PATH], as http://127.0.0.1:4318");
-    if (strstr(host, ":4317") != NULL)
+    if (parsed->port == GRPC_PORT)
         base_conf_warn(conf, section, "endpoint",
                        "4317 is the usual port of OTLP over gRPC. The edge speaks OTLP over HTTP, "
                        "whose usual port is 4318");
     size_t n = strlen(url);
     while (url[n - 1] == '/')
         n--;
-    if (url + n > host + path && memcmp(url + n - path, EDGE_OTEL_PATH, path) == 0)
+    if (url + n >= parsed->path + path && memcmp(url + n - path, EDGE_OTEL_PATH, path) == 0)
         n -= path;
     s->base_url = strndup(url, n);
     return s->base_url != NULL ? 0 : -ENOMEM;
@@ -66,13 +67,14 @@ static int read_credential(struct fetch_server *s, struct base_conf *conf, char 
 
 static int read_server(struct fetch_server *s, struct base_conf *conf, char *error)
 {
+    struct base_url url;
     s->keep_alive_ms = KEEP_ALIVE_MS;
-    int rc = read_endpoint(s, conf, error);
+    int rc = read_endpoint(s, &url, conf, error);
     if (rc == 0)
         rc = edge_section_read_server(s, conf, section, 10000, TIMEOUT_MAX_MS, error);
     if (rc == 0)
         rc = read_credential(s, conf, error);
-    return rc == 0 ? edge_connection_check(s, conf, section, "endpoint", error) : rc;
+    return rc == 0 ? edge_connection_check(s, &url, conf, section, "endpoint", error) : rc;
 }
 
 int edge_otel_config_read(struct edge_otel_config *c, struct base_conf *conf,

@@ -1,39 +1,40 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/base/web_config.h"
 
+#include "edge/target/connection.h"
 #include "proto/base/loopback.h"
 #include "proto/base/url.h"
 #include "proto/http/server_tls.h"
+#include "proto/text.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
+enum { HTTP_PORT = 80, HTTPS_PORT = 443 };
+
 static const char section[] = "web";
 
-static int read_url(struct edge_web_config *c, struct base_conf *conf, bool proxied, char *error)
+static int read_url(struct edge_web_config *c, struct base_url *parsed, struct base_conf *conf,
+                    bool proxied, char *error)
 {
     const char *url;
     int rc = base_conf_need(conf, section, "url", &url, error);
     if (rc < 0)
         return rc;
-    c->secure = strncmp(url, "https://", 8) == 0;
-    const char *host = c->secure ? url + 8 : strncmp(url, "http://", 7) == 0 ? url + 7 : "";
-    const size_t n = strcspn(host, "/");
-    if (n == 0 || strpbrk(host, "?#@ ") != NULL || !base_url_is_prefix(host + n))
+    c->secure = base_url_is_https(url);
+    if (!edge_url_read(parsed, url) || !base_url_is_prefix(parsed->path))
         return base_conf_fail(
             conf, section, "url", error,
             "expected an address without a path, as https://holdfast.example.com. Behind a proxy "
             "it may have a plain path of at most %d bytes, without / at its end",
             BASE_URL_PREFIX_MAX);
-    if (host[n] != '\0' && !proxied)
+    if (*parsed->path != '\0' && !proxied)
         return base_conf_fail(
             conf, section, "url", error,
             "expected an address without a path, as https://holdfast.example.com. A path needs a "
             "proxy that removes it, and [edge] trusted_proxies");
-    const char *port = strrchr(host, ':'), *usual_port = c->secure ? ":443" : ":80";
-    if (strcspn(host, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") < n ||
-        (port != NULL && strncmp(port, usual_port, (size_t)(host + n - port)) == 0 &&
-         port + strlen(usual_port) == host + n))
+    if (strpbrk(parsed->host, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != NULL ||
+        (parsed->has_port && parsed->port == (c->secure ? HTTPS_PORT : HTTP_PORT)))
         base_conf_warn(conf, section, "url",
                        "browsers write it in lower case and without the default port. It is "
                        "compared letter for letter");
@@ -66,24 +67,15 @@ static int read_vault(struct edge_web_config *c, struct base_conf *conf, char *e
     return rc;
 }
 
-static bool is_loopback(const char *host)
-{
-    return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "::1") == 0 ||
-           strcmp(host, "localhost") == 0;
-}
-
 /* A container's port that is published on its host's loopback. The url says that browsers come
  * from there; the edge cannot see it. */
-static int read_forwarded(const struct edge_web_config *c, struct base_conf *conf, bool *forwarded,
+static int read_forwarded(const struct base_url *url, struct base_conf *conf, bool *forwarded,
                           char *error)
 {
-    char host[sizeof c->url];
-    uint16_t port;
     int rc = base_conf_bool(conf, section, "forwarded", forwarded, error);
     if (rc < 0 || !*forwarded)
         return rc;
-    if (!c->secure && base_address_split(c->url + strlen("http://"), host, sizeof host, &port) &&
-        is_loopback(host))
+    if (!base_url_is_https(url->text) && base_url_is_loopback(url))
         return 0;
     return base_conf_fail(conf, section, "forwarded", error,
                           "it needs a url on loopback, as http://127.0.0.1:7480");
@@ -95,11 +87,12 @@ int edge_web_config_read(struct edge_web_config *c, struct base_conf *conf, bool
     if (!base_conf_get(conf, section, "listen") && !base_conf_get(conf, section, "url"))
         return 0;
     bool forwarded = false;
+    struct base_url url;
     int rc = base_conf_address(conf, section, "listen", c->host, sizeof c->host, &c->port, error);
     if (rc == 0)
         base_warn_of_loopback("[web] listen", c->host, c->port, false);
     if (rc == 0)
-        rc = read_url(c, conf, proxied, error);
+        rc = read_url(c, &url, conf, proxied, error);
     if (rc == 0)
         rc = base_conf_text(conf, section, "issuer", c->issuer, sizeof c->issuer, error);
     if (rc == 0)
@@ -108,8 +101,9 @@ int edge_web_config_read(struct edge_web_config *c, struct base_conf *conf, bool
     if (rc == 0)
         rc = read_tls(c, conf, error);
     if (rc == 0)
-        rc = read_forwarded(c, conf, &forwarded, error);
-    if (rc == 0 && c->tls == NULL && !is_loopback(c->host) && !forwarded && !(proxied && c->secure))
+        rc = read_forwarded(&url, conf, &forwarded, error);
+    if (rc == 0 && c->tls == NULL && !base_is_loopback(c->host) && !forwarded &&
+        !(proxied && c->secure))
         rc = base_conf_fail(conf, section, "listen", error,
                             "plain HTTP is for loopback only. Give cert and key; or, behind a "
                             "proxy that ends TLS, [edge] trusted_proxies and a url with https");
@@ -122,10 +116,8 @@ static bool is_base_url(const char *url)
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
                                 "0123456789-._%:/[]";
     const size_t n = strlen(url);
-    const size_t host = strncmp(url, "https://", 8) == 0  ? 8
-                        : strncmp(url, "http://", 7) == 0 ? 7
-                                                          : n;
-    return host < n && url[host] != '/' && strspn(url, plain) == n && url[n - 1] != '/' &&
+    struct base_url parsed;
+    return edge_url_read(&parsed, url) && strspn(url, plain) == n && url[n - 1] != '/' &&
            strcmp(url + n - 3, "/v1") != 0;
 }
 
@@ -141,10 +133,14 @@ int edge_web_config_read_api(struct edge_web_config *c, struct base_conf *conf, 
                               "https://llm.example.com");
     if (given != NULL)
         return base_conf_text(conf, section, "api_url", c->api_url, sizeof c->api_url, error);
-    const char *host = c->url + strlen(c->secure ? "https://" : "http://");
-    const size_t n = host[0] == '[' ? strcspn(host, "]") + 1 : strcspn(host, ":/");
-    (void)snprintf(c->api_url, sizeof c->api_url, "%s://%.*s:%u", tls ? "https" : "http", (int)n,
-                   host, port);
+    char address[BASE_URL_ADDRESS_BYTES];
+    struct base_url api;
+    (void)base_url_parse(&api, c->url);
+    api.port = port;
+    api.has_port = true;
+    struct proto_text t = proto_text_over(c->api_url, sizeof c->api_url);
+    proto_text_put(&t, tls ? "https://" : "http://");
+    proto_text_put(&t, base_url_address(&api, address));
     return 0;
 }
 

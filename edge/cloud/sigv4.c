@@ -4,10 +4,10 @@
 #include "edge/cloud/sigv4.h"
 
 #include "edge/fetch/encode.h"
+#include "proto/base/url.h"
 #include "proto/hash.h"
 
 #include <ctype.h>
-#include <nettle/hmac.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,6 +17,7 @@
 #define ALGORITHM "AWS4-HMAC-SHA256"
 
 enum { HOST_BYTES = 320, NAMES_BYTES = 1024, STAMP_BYTES = 17, DAY = 8 };
+enum { HTTP_PORT = 80, HTTPS_PORT = 443 };
 
 static void add(struct proto_sha256 *h, const char *text)
 {
@@ -45,7 +46,7 @@ static void put_canonical(struct proto_text *t, const char *p, const char *end)
     while (p < end) {
         char byte = (char)(*p == '+' ? ' ' : *p);
         const bool encoded = *p == '%' && end - p >= 3 &&
-                             sodium_hex2bin((uint8_t *)&byte, 1, p + 1, 2, NULL, NULL, NULL) == 0;
+                             proto_hex_parse((struct proto_str){p + 1, 2}, (uint8_t *)&byte, 1);
         fetch_put_escaped(t, (struct proto_str){&byte, 1}, "");
         p += encoded ? 3 : 1;
     }
@@ -88,16 +89,16 @@ static bool add_query(struct proto_sha256 *h, const char *query)
     return true;
 }
 
-/* The field as libcurl sends it: without the scheme's own port. Returns the URL's path. */
-static const char *find_host(const char *url, char field[HOST_BYTES])
+/* Writes the field as libcurl sends it: without the scheme's own port. */
+static bool write_host(const char *base_url, char field[HOST_BYTES])
 {
-    const char *port = strncmp(url, "https:", 6) == 0 ? ":443" : ":80";
-    const char *host = strstr(url, "://") + 3, *path = host + strcspn(host, "/?");
-    size_t n = (size_t)(path - host);
-    if (n > strlen(port) && memcmp(path - strlen(port), port, strlen(port)) == 0)
-        n -= strlen(port);
-    (void)snprintf(field, HOST_BYTES, "host: %.*s", (int)n, host);
-    return path;
+    char address[BASE_URL_ADDRESS_BYTES];
+    struct base_url url;
+    if (!base_url_parse(&url, base_url))
+        return false;
+    url.has_port = url.port != (base_url_is_https(base_url) ? HTTPS_PORT : HTTP_PORT);
+    (void)snprintf(field, HOST_BYTES, "host: %s", base_url_address(&url, address));
+    return true;
 }
 
 /* ---- the fields ---- */
@@ -156,10 +157,10 @@ static void add_fields(struct proto_sha256 *h, const struct fetch_request *r, co
 
 static void mac(struct proto_hash *out, const void *key, size_t n, const char *text)
 {
-    struct hmac_sha256_ctx h;
-    hmac_sha256_set_key(&h, n, key);
-    hmac_sha256_update(&h, strlen(text), (const uint8_t *)text);
-    hmac_sha256_digest(&h, sizeof out->b, out->b);
+    crypto_auth_hmacsha256_state h;
+    crypto_auth_hmacsha256_init(&h, key, n);
+    crypto_auth_hmacsha256_update(&h, (const uint8_t *)text, strlen(text));
+    crypto_auth_hmacsha256_final(&h, out->b);
     sodium_memzero(&h, sizeof h);
 }
 
@@ -224,9 +225,10 @@ bool cloud_sigv4(const struct cloud_source *s, const struct cloud_secret *keys,
     const time_t now = now_s;
     const char *base_url = r->base_url != NULL ? r->base_url : r->server->base_url;
     if (snprintf(url, sizeof url, "%s%s", base_url, r->path) >= (int)sizeof url ||
-        gmtime_r(&now, &tm) == NULL || strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%SZ", &tm) == 0)
+        !write_host(base_url, host) || gmtime_r(&now, &tm) == NULL ||
+        strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%SZ", &tm) == 0)
         return false;
-    const char *path = find_host(url, host), *query = strchr(path, '?');
+    const char *path = base_url_path(url), *query = strchr(path, '?');
     const char *body = hash_of_body(r, hex);
     const size_t n = write_own_fields(keys, stamp, body, out);
     proto_sha256_init(&h);

@@ -3,7 +3,9 @@
 
 #include "edge/courier/format.h"
 #include "edge/service/section.h"
+#include "edge/target/connection.h"
 #include "proto/base/hosts.h"
+#include "proto/base/str.h"
 #include "proto/base/url.h"
 #include "proto/wire.h"
 
@@ -152,13 +154,10 @@ static int read_web(struct base_conf *conf, struct courier_config *c, char *erro
     const int rc = base_conf_text(conf, section, "url", c->url, sizeof c->url, error);
     if (rc < 0)
         return rc;
-    char *host = strncmp(c->url, "https://", 8) == 0  ? c->url + 8
-                 : strncmp(c->url, "http://", 7) == 0 ? c->url + 7
-                                                      : NULL;
-    const size_t n = host != NULL ? strcspn(host, "/?#@ ") : 0;
-    if (n > 0 && host[strlen(host) - 1] == '/')
-        host[strlen(host) - 1] = '\0';
-    if (n == 0 || !base_url_is_prefix(host + n))
+    struct base_url url;
+    if (base_ends_with(c->url, "/"))
+        c->url[strlen(c->url) - 1] = '\0';
+    if (!edge_url_read(&url, c->url) || !base_url_is_prefix(url.path))
         return base_conf_fail(conf, section, "url", error,
                               "expected the url of [web], as https://holdfast.example.com");
     return 0;
@@ -248,7 +247,8 @@ bool courier_config_allows_proxy(const struct courier_config *c, const char *url
                                           "*.environment.api.powerplatform.com, "
                                           "*.logic.azure.com, *.webhook.office.com";
     struct base_url parsed;
-    if (!base_url_is_https(url) || !base_url_parse(&parsed, url))
+    /* A reader of the URL may take a backslash for a slash, and so see another host. */
+    if (!base_url_is_https(url) || strchr(url, '\\') != NULL || !base_url_parse(&parsed, url))
         return false;
     if (c->allowed_names != NULL && base_hosts_match(c->allowed_names, &parsed, BASE_HOSTS_EXACT))
         return true;

@@ -5,7 +5,7 @@
 #include "edge/courier/format.h"
 
 #include <limits.h>
-#include <nettle/base64.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -177,12 +177,11 @@ static size_t word_length(const char *text, size_t n)
 
 static void put_encoded(FILE *f, const char *text, size_t left)
 {
-    char word[BASE64_ENCODE_RAW_LENGTH(WORD_BYTES) + 1];
+    char word[sodium_base64_ENCODED_LEN(WORD_BYTES, sodium_base64_VARIANT_ORIGINAL)];
     const char *p = text;
     for (size_t n; left > 0; p += n, left -= n) {
         n = word_length(p, left);
-        base64_encode_raw(word, n, (const uint8_t *)p);
-        word[BASE64_ENCODE_RAW_LENGTH(n)] = '\0';
+        sodium_bin2base64(word, sizeof word, (const uint8_t *)p, n, sodium_base64_VARIANT_ORIGINAL);
         fprintf(f, "%s=?utf-8?B?%s?=", p == text ? "" : EOL " ", word);
     }
 }

@@ -2,13 +2,13 @@
 #include "edge/courier/format.h"
 
 #include "proto/alert.h"
+#include "proto/base/str.h"
 #include "proto/budget.h"
 #include "proto/message/attention.h"
 #include "proto/text/printed.h"
 #include "proto/vault.h"
 
-#include <nettle/base64.h>
-#include <nettle/hmac.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <yyjson.h>
 
@@ -124,23 +124,22 @@ bool format_sign(const char *secret, const char *id, int64_t seconds, const char
                  struct format_signature *out)
 {
     static const char prefix[] = "whsec_";
-    struct base64_decode_ctx decoder;
-    struct hmac_sha256_ctx h;
-    uint8_t key[BASE64_DECODE_LENGTH(VAULT_SECRET_TEXT)], mac[SHA256_DIGEST_SIZE];
-    char text[BASE64_ENCODE_RAW_LENGTH(sizeof mac) + 1] = "", head[160];
-    size_t n = sizeof key;
-    base64_decode_init(&decoder);
-    if (strncmp(secret, prefix, sizeof prefix - 1) != 0 || strlen(secret) >= VAULT_SECRET_TEXT ||
-        !base64_decode_update(&decoder, &n, key, strlen(secret) - sizeof prefix + 1,
-                              secret + sizeof prefix - 1) ||
-        !base64_decode_final(&decoder))
+    const int variant = sodium_base64_VARIANT_ORIGINAL;
+    crypto_auth_hmacsha256_state h;
+    uint8_t key[VAULT_SECRET_TEXT], mac[crypto_auth_hmacsha256_BYTES];
+    char text[sodium_base64_ENCODED_LEN(sizeof mac, sodium_base64_VARIANT_ORIGINAL)], head[160];
+    size_t n;
+    const char *base64 = base_after(secret, prefix);
+    if (base64 == NULL || strlen(secret) >= VAULT_SECRET_TEXT ||
+        sodium_base642bin(key, sizeof key, base64, strlen(base64), " \t\r\n", &n, NULL, variant) !=
+            0)
         return false;
-    const int head_n = snprintf(head, sizeof head, "%s.%lld.", id, (long long)seconds);
-    hmac_sha256_set_key(&h, n, key);
-    hmac_sha256_update(&h, (size_t)head_n, (const uint8_t *)head);
-    hmac_sha256_update(&h, strlen(body), (const uint8_t *)body);
-    hmac_sha256_digest(&h, sizeof mac, mac);
-    base64_encode_raw(text, sizeof mac, mac);
+    (void)snprintf(head, sizeof head, "%s.%lld.", id, (long long)seconds);
+    crypto_auth_hmacsha256_init(&h, key, n);
+    crypto_auth_hmacsha256_update(&h, (const uint8_t *)head, strlen(head));
+    crypto_auth_hmacsha256_update(&h, (const uint8_t *)body, strlen(body));
+    crypto_auth_hmacsha256_final(&h, mac);
+    sodium_bin2base64(text, sizeof text, mac, sizeof mac, variant);
     snprintf(out->time, sizeof out->time, "webhook-timestamp: %lld", (long long)seconds);
     snprintf(out->signature, sizeof out->signature, "webhook-signature: v1,%s", text);
     explicit_bzero(key, sizeof key);

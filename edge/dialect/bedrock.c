@@ -7,7 +7,6 @@
 
 #include "edge/dialect/error.h"
 
-#include <nettle/base64.h>
 #include <sodium.h>
 #include <sys/param.h>
 #include <zlib.h>
@@ -101,13 +100,12 @@ static void decode_ahead(struct edge_frame_progress *p, char *payload, size_t n)
         p->read = CHUNK_START;
     for (; p->read > 0 && n - p->read >= BASE64_STEP; p->read += BASE64_STEP) {
         const char *text = payload + p->read;
-        uint8_t bytes[BASE64_DECODE_LENGTH(BASE64_STEP)];
-        size_t length = sizeof bytes;
-        struct base64_decode_ctx base64;
-        base64_decode_init(&base64);
-        /* Padding and white space make the result shorter. */
-        if (!base64_decode_update(&base64, &length, bytes, BASE64_STEP, text) ||
-            length != (size_t)BASE64_STEP / 4 * 3)
+        uint8_t bytes[BASE64_STEP / 4 * 3];
+        size_t length;
+        /* Padding makes the result shorter. */
+        if (sodium_base642bin(bytes, sizeof bytes, text, BASE64_STEP, NULL, &length, NULL,
+                              sodium_base64_VARIANT_ORIGINAL) != 0 ||
+            length != sizeof bytes)
             return;
         memcpy(payload + p->decoded, bytes, length);
         p->decoded += (uint32_t)length;

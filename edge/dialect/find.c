@@ -3,6 +3,7 @@
 
 #include "edge/dialect/block.h"
 #include "proto/base/check.h"
+#include "proto/base/hash.h"
 
 #include <ctype.h>
 #include <strings.h>
@@ -84,8 +85,5 @@ bool edge_text_names(const char *text, const char *name, size_t n)
 
 uint64_t edge_text_hash(struct proto_str s)
 {
-    uint64_t hash = UINT64_C(0xcbf29ce484222325);
-    for (uint32_t i = 0; i < s.n; i++)
-        hash = (hash ^ (unsigned char)s.p[i]) * UINT64_C(0x100000001b3);
-    return hash;
+    return base_hash(0, s.p, s.n);
 }

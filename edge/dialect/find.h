@@ -23,7 +23,7 @@ bool edge_text_mentions(const char *text, const char *const *words);
 bool edge_text_names(const char *text, const char *name, size_t n);
 /* Returns whether the character can be a part of the name of a field or beta. */
 bool edge_is_in_name(char c);
-/* Returns a quick hash (FNV-1a), by which names and IDs are compared. */
+/* Returns a quick hash (base_hash), by which names and IDs are compared. */
 uint64_t edge_text_hash(struct proto_str s);
 
 #endif

@@ -5,9 +5,9 @@
 #include "edge/dialect/outline.h"
 
 #include "proto/base/random.h"
+#include "proto/text.h"
 
 #include <ctype.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -252,7 +252,8 @@ static struct outline *outline_new(struct proto_str answer)
         return NULL;
     o->is = (struct edge_outline){answer, count_stub};
     base_random(mark, sizeof mark);
-    sodium_bin2hex(o->mark, sizeof o->mark, mark, sizeof mark);
+    struct proto_text t = proto_text_over(o->mark, sizeof o->mark);
+    proto_text_hex(&t, mark, sizeof mark);
     write_outline(o);
     return o;
 }

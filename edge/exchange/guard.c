@@ -92,13 +92,14 @@ static bool check_request(const struct edge_exchange *x, struct edge_scanner *sc
 {
     struct exchange_guard *g = x->guard;
     struct edge_memo_visit visit;
-    edge_memo_begin(&visit, x->view->generation->memo, &g->is.policy->id, &x->request.cred,
-                    allowance);
+    const bool has_memo = edge_memo_begin(&visit, x->view->generation->memo, &g->is.policy->id,
+                                          &x->request.cred, allowance);
     g->is.scanner = scanner;
-    g->is.memo = &visit;
+    g->is.memo = has_memo ? &visit : NULL;
     (void)edge_guard_request(&g->is, &x->request.call, &g->body);
     g->is.scanner = x->ctx->scanner; /* for the answer */
     g->is.memo = NULL;
+    edge_memo_end(&visit);
     g->scanned += visit.scanned;
     g->checked = visit.scanned + visit.remembered;
     return !visit.spent;

@@ -130,21 +130,6 @@ static const char *provider_of(const struct edge_provider *provider)
     return kind->trace_name != NULL ? kind->trace_name : kind->name;
 }
 
-static void put_server(struct otlp_message *m, const char *url)
-{
-    char host[PROTO_NAME_MAX + 1];
-    const char *at = strstr(url, "://") + 3;
-    const bool v6 = *at == '[';
-    const size_t n = strcspn(at + v6, v6 ? "]" : ":/");
-    const char *port = at + v6 + n + (v6 && at[n + 1] == ']');
-    (void)snprintf(host, sizeof host, "%.*s", (int)n, at + v6);
-    otlp_text(m, "server.address", host);
-    otlp_int(m, "server.port",
-             *port == ':'    ? strtol(port + 1, NULL, 10)
-             : url[4] == 's' ? 443
-                             : 80);
-}
-
 static void put_request(struct otlp_message *m, const struct edge_exchange *x, const char *model)
 {
     const struct edge_provider *provider = x->request.route->provider;
@@ -156,7 +141,8 @@ static void put_request(struct otlp_message *m, const struct edge_exchange *x, c
     if (x->request.call.choices > 1)
         otlp_int(m, "gen_ai.request.choice.count", x->request.call.choices);
     otlp_text(m, "holdfast.provider", provider->name);
-    put_server(m, provider->server.base_url);
+    otlp_text(m, "server.address", provider->url.host);
+    otlp_int(m, "server.port", provider->url.port);
 }
 
 /* The conventions ask for "error" in place of a finish reason that a failure has kept away. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/stored_tag.h"
 
+#include "proto/base/bytes.h"
 #include "proto/hash.h"
 
 #include <stdlib.h>
@@ -29,9 +30,11 @@ bool exchange_id_has_tag(const char *id, const struct edge_provider *provider)
 
 uint32_t exchange_id_context(struct proto_str id, const struct edge_provider *provider)
 {
-    char digits[2 * sizeof(uint32_t) + 1] = "";
+    uint8_t context[sizeof(uint32_t)];
     const char *tail = edge_id_tail(id);
-    if (is_tagged(tail, provider, true))
-        memcpy(digits, tail + EXCHANGE_TAG_TEXT, sizeof digits - 1);
-    return (uint32_t)strtoul(digits, NULL, 16);
+    if (!is_tagged(tail, provider, true) ||
+        !proto_hex_parse((struct proto_str){tail + EXCHANGE_TAG_TEXT, 2 * sizeof context}, context,
+                         sizeof context))
+        return 0;
+    return (uint32_t)base_get_be(context, sizeof context);
 }

@@ -11,6 +11,8 @@
  */
 #include "edge/fetch/sockets.h"
 
+#include "proto/base/hash.h"
+
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -229,9 +231,7 @@ void fetch_sockets_act(struct fetch_sockets *s, CURLM *multi, curl_socket_t fd, 
 
 uint64_t fetch_sockets_link(const char *remote, int remote_port, int local_port)
 {
-    uint64_t hash = (uint64_t)remote_port;
-    for (; *remote != '\0'; remote++)
-        hash = hash * 131 + (unsigned char)*remote;
+    const uint64_t hash = base_hash_text((uint64_t)remote_port, remote);
     return (hash << 1 | 1) << 16 | (uint16_t)local_port;
 }
 

@@ -9,6 +9,7 @@
 #include "proto/base/random.h"
 
 #include <errno.h>
+#include <openssl/evp.h>
 #include <pthread.h>
 #include <sodium/crypto_shorthash_siphash24.h>
 #include <stdlib.h>
@@ -21,7 +22,9 @@ enum {
     SHARD_TEXTS = EDGE_MEMO_TEXTS / SHARDS,
     SHARD_FINDINGS = EDGE_MEMO_FINDINGS / SHARDS,
     FINDING_BYTES = 16, /* to redact a finding takes about as long as to scan so many */
-    SHORT_BYTES = 80,   /* up to here, SipHash alone is faster than UMAC and SipHash */
+    SHORT_BYTES = 256,  /* up to here, SipHash alone is faster than Poly1305 and SipHash */
+    POLY1305_KEY_BYTES = 32,
+    POLY1305_BYTES = 16,
 };
 _Static_assert((int)EDGE_MEMO_TEXT_FINDINGS <= SHARD_FINDINGS, "an empty shard takes any text");
 
@@ -46,22 +49,30 @@ struct shard {
 struct edge_memo {
     /* First, so that no set lies on more lines of the cache than it must. */
     struct entry entries[EDGE_MEMO_TEXTS];
-    struct umac128_ctx umac;
+    OSSL_LIB_CTX *openssl; /* The machine's openssl.cnf does not apply to it. */
+    EVP_MAC *poly1305;
+    uint8_t poly1305_key[POLY1305_KEY_BYTES];
     uint8_t key[crypto_shorthash_siphashx24_KEYBYTES];
     struct shard shards[SHARDS];
 };
 
 struct edge_memo *edge_memo_new(void)
 {
-    uint8_t key[UMAC_KEY_SIZE];
     struct edge_memo *m = /* its pages take memory only when they are used */
         mmap(NULL, sizeof *m, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     if (m == MAP_FAILED)
         return NULL;
+    m->openssl = OSSL_LIB_CTX_new();
+    if (m->openssl != NULL)
+        m->poly1305 = EVP_MAC_fetch(m->openssl, "POLY1305", NULL);
+    if (m->poly1305 == NULL) {
+        OSSL_LIB_CTX_free(m->openssl);
+        munmap(m, sizeof *m);
+        return NULL;
+    }
     base_pages_large(m->entries, sizeof m->entries);
     base_random(m->key, sizeof m->key);
-    base_random(key, sizeof key);
-    umac128_set_key(&m->umac, key);
+    base_random(m->poly1305_key, sizeof m->poly1305_key);
     for (size_t i = 0; i < SHARDS; i++) {
         pthread_mutex_init(&m->shards[i].lock, NULL);
         m->shards[i].entries = m->entries + i * SHARD_TEXTS;
@@ -94,12 +105,14 @@ void edge_memo_free(struct edge_memo *m)
         shrink(&m->shards[i], 0);
         pthread_mutex_destroy(&m->shards[i].lock);
     }
+    EVP_MAC_free(m->poly1305);
+    OSSL_LIB_CTX_free(m->openssl);
     munmap(m, sizeof *m);
 }
 
 /* ---- names ---- */
 
-void edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
+bool edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
                      const struct proto_hash *policy, const struct proto_hash *cred,
                      size_t allowance)
 {
@@ -109,27 +122,43 @@ void edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
     v->scanned = v->remembered = v->added = 0;
     v->n_expected = v->next_expected = 0;
     v->memo = m;
-    v->umac = m->umac;
+    v->poly1305 = EVP_MAC_CTX_new(m->poly1305);
     crypto_shorthash_siphashx24(v->key, (const uint8_t *)both, sizeof both, m->key);
+    return v->poly1305 != NULL;
+}
+
+void edge_memo_end(struct edge_memo_visit *v)
+{
+    EVP_MAC_CTX_free(v->poly1305);
+    v->poly1305 = NULL;
+}
+
+/* These calls allocate nothing, so they cannot fail. */
+static void condense(struct edge_memo_visit *v, struct proto_str text, uint8_t out[POLY1305_BYTES])
+{
+    size_t n;
+    const bool ok = EVP_MAC_init(v->poly1305, v->memo->poly1305_key, POLY1305_KEY_BYTES, NULL) &&
+                    EVP_MAC_update(v->poly1305, (const uint8_t *)text.p, text.n) &&
+                    EVP_MAC_final(v->poly1305, out, &n, POLY1305_BYTES);
+    CHECK(ok);
 }
 
 static struct name name_of(struct edge_memo_visit *v, enum proto_place place, uint32_t kinds,
                            struct proto_str text)
 {
-    static const uint8_t nonce[1];
     struct {
         uint32_t place, kinds, n;
-        uint8_t bytes[SHORT_BYTES]; /* a short text itself, or the UMAC of a longer one */
-    } all = {.place = place, .kinds = kinds, .n = text.n};
-    const size_t n = text.n <= SHORT_BYTES ? text.n : UMAC128_DIGEST_SIZE;
+        uint8_t bytes[SHORT_BYTES]; /* a short text itself, or the hash of a longer one */
+    } all;
+    const size_t n = text.n <= SHORT_BYTES ? text.n : POLY1305_BYTES;
     struct name name;
-    if (text.n > SHORT_BYTES) {
-        umac128_set_nonce(&v->umac, sizeof nonce, nonce);
-        umac128_update(&v->umac, text.n, (const uint8_t *)text.p);
-        umac128_digest(&v->umac, n, all.bytes);
-    } else if (n > 0) {
+    all.place = place;
+    all.kinds = kinds;
+    all.n = text.n;
+    if (text.n > SHORT_BYTES)
+        condense(v, text, all.bytes);
+    else if (n > 0)
         memcpy(all.bytes, text.p, n);
-    }
     crypto_shorthash_siphashx24((uint8_t *)&name, (const uint8_t *)&all,
                                 sizeof all - sizeof all.bytes + n, v->key);
     return name;

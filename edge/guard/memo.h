@@ -10,21 +10,21 @@
  * the guardrail policy. `place` says where the text occurs, such as in the system prompt. `kinds`
  * says what the scan looks for.
  *
- *   SipHash(SipHash(secret, policy, API key), place, kinds, length, UMAC-128(secret, text))
+ *   SipHash(SipHash(secret, policy, API key), place, kinds, length, Poly1305(secret, text))
  *
- * A short text stands in the formula itself, in place of its UMAC.
+ * A short text stands in the formula itself, in place of its Poly1305 hash.
  *
  * If two texts had the same name, the second would pass the guardrails without a scan. Finding such
  * a collision is not feasible. The two secrets in the formula are random, and never leave the
- * process. For someone who does not know UMAC's secret, any two texts collide with a chance of
- * about 2^-120, because UMAC is a universal hash (RFC 4418, section 6).
+ * process. Poly1305 is a universal hash. For someone who does not know its secret, two texts of at
+ * most L bytes collide with a chance of L * 2^-107, which is 2^-82 for 32 MiB.
  *
- * The memo uses UMAC with a fixed nonce, so UMAC's outputs must stay secret, too. They are used
- * only as input to SipHash, a pseudorandom function. So neither a text's slot in the hash table nor
- * the duration of a call reveals anything about them.
+ * The memo uses one Poly1305 key for all texts, so Poly1305's outputs must stay secret, too. They
+ * are used only as input to SipHash, a pseudorandom function. So neither a text's slot in the hash
+ * table nor the duration of a call reveals anything about them.
  *
- * UMAC was chosen because it is the fastest hash for long texts in the libraries Nettle and
- * libsodium, and needs no special CPU instructions.
+ * OpenSSL's Poly1305 was chosen because it hashes long texts twice as fast as libsodium's, and
+ * needs no special CPU instructions.
  *
  * Each reload of the configuration needs a new memo, because the configuration defines the
  * operator's own search patterns. Those patterns can change while the policy's id stays the same.
@@ -39,7 +39,7 @@
 #include "edge/scan/scan.h"
 #include "proto/guardrail.h"
 
-#include <nettle/umac.h>
+#include <openssl/types.h>
 
 enum {
     EDGE_MEMO_TEXTS = 262144,
@@ -77,7 +77,7 @@ struct edge_memo_visit {
     struct edge_memo *memo;
     unsigned added;
     uint8_t key[EDGE_MEMO_NAME_BYTES];
-    struct umac128_ctx umac;
+    EVP_MAC_CTX *poly1305;
     struct edge_memo_text expected[EDGE_MEMO_AHEAD];
     uint8_t expected_names[EDGE_MEMO_AHEAD][EDGE_MEMO_NAME_BYTES];
     size_t n_expected, next_expected;
@@ -85,10 +85,11 @@ struct edge_memo_visit {
 };
 
 /* Starts a visit. `policy` is the id of the guardrail policy, and `cred` is the hash of the API
- * key. */
-void edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
-                     const struct proto_hash *policy, const struct proto_hash *cred,
-                     size_t allowance);
+ * key. Returns false if memory ran out. End the visit in either case; its counts stay valid. */
+__attribute__((warn_unused_result)) bool
+edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m, const struct proto_hash *policy,
+                const struct proto_hash *cred, size_t allowance);
+void edge_memo_end(struct edge_memo_visit *v);
 /* Announces texts in the order in which they will be scanned; other texts may come between them.
  * Their entries are then fetched from memory together, which affects only speed. Their bytes must
  * stay unchanged until the visit ends. */

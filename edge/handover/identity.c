@@ -4,6 +4,7 @@
 #include "proto/base/broker.h"
 #include "proto/base/hand_over.h"
 #include "proto/hash.h"
+#include "proto/text.h"
 
 #include <fnmatch.h>
 #include <stdio.h>
@@ -67,8 +68,7 @@ void handover_identity(const char *config_path, char out[HANDOVER_TEXT_MAX])
     (void)getrlimit(RLIMIT_NOFILE, &files);
     proto_sha256_add(&digest, &files.rlim_max, sizeof files.rlim_max);
     proto_sha256_out(&digest, &hash);
-    for (size_t i = 0; i < sizeof hash.b; i++)
-        (void)snprintf(out + 2 * i, 3, "%02x", hash.b[i]);
+    proto_hash_print(&hash, out);
     (void)snprintf(out + HANDOVER_DIGEST_CHARS, HANDOVER_TEXT_MAX - HANDOVER_DIGEST_CHARS, "%s",
                    config_path);
 }

@@ -117,9 +117,7 @@ static bool resembles(const char *row, const struct edge_provider *provider)
     (void)snprintf(word, sizeof word, "%.*s", (int)strcspn(row, "/_-"), row);
     if (strlen(word) < HOST_WORD_MIN)
         return false;
-    const char *host = strstr(provider->server.base_url, "://") + strlen("://");
-    return strcasestr(provider->name, word) != NULL ||
-           memmem(host, strcspn(host, "/"), word, strlen(word)) != NULL;
+    return strcasestr(provider->name, word) != NULL || strstr(provider->url.host, word) != NULL;
 }
 
 struct edge_hosted edge_like_hosted(const struct edge_prices *prices,

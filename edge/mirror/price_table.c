@@ -1,18 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/mirror/price_table.h"
 
+#include "proto/base/hash.h"
+
 #include <errno.h>
 #include <stdlib.h>
 
 enum { FIRST_SLOTS = 1024 };
-
-static uint32_t hash_of(const char *name, size_t n) /* FNV-1a */
-{
-    uint32_t h = 2166136261u;
-    for (size_t i = 0; i < n; i++)
-        h = (h ^ (unsigned char)name[i]) * 16777619u;
-    return h;
-}
 
 struct price_table *price_table_new(uint32_t version)
 {
@@ -54,7 +48,7 @@ void price_table_free(struct price_table *t)
 /* The slot of a name, or the free one where it would go. */
 static uint32_t slot_of(const struct price_table *t, const char *name, size_t n)
 {
-    uint32_t i = hash_of(name, n) & (t->slots - 1);
+    uint32_t i = (uint32_t)base_hash(0, name, n) & (t->slots - 1);
     for (; t->slot[i] != 0; i = (i + 1) & (t->slots - 1)) {
         const char *other = t->price[t->slot[i] - 1].model;
         if (strncmp(other, name, n) == 0 && other[n] == '\0')

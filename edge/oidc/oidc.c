@@ -13,15 +13,14 @@
 
 bool oidc_url_valid(const char *url, bool plain)
 {
-    const bool is_local_http = strncmp(url, "http://", 7) == 0 && edge_url_is_loopback(url);
-    if (strncmp(url, "https://", 8) != 0 && !(plain && is_local_http))
+    struct base_url parsed;
+    if (!edge_url_read(&parsed, url) ||
+        !(base_url_is_https(url) || (plain && base_url_is_loopback(&parsed))))
         return false;
     for (const char *p = url; *p != '\0'; p++)
         if (*p <= ' ' || *p > '~' || *p == '#' || *p == '\\')
             return false;
-    const char *host = strstr(url, "://") + 3;
-    const size_t n = strcspn(host, "/?");
-    return n > 0 && memchr(host, '@', n) == NULL && strlen(url) <= OIDC_URL_MAX;
+    return strlen(url) <= OIDC_URL_MAX;
 }
 
 static bool lists(yyjson_val *array, const char *text)

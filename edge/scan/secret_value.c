@@ -4,6 +4,7 @@
 #include "edge/scan/secret_value.h"
 
 #include <math.h>
+#include <sodium/utils.h>
 
 enum {
     RANDOM_ODDNESS = 33,
@@ -67,17 +68,14 @@ bool scan_is_placeholder(struct scan_text value)
 
 bool scan_is_placeholder_login(struct scan_text base64)
 {
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     uint8_t login[SHORT_MAX];
-    uint32_t size = 0, bits = 0;
-    for (uint32_t i = 0; i < base64.size && base64.bytes[i] != '='; i++) {
-        const char *digit = memchr(digits, base64.bytes[i], sizeof digits - 1);
-        if (!digit || size == sizeof login)
-            return false;
-        bits = bits << 6 | (uint32_t)(digit - digits);
-        if (i % 4 > 0)
-            login[size++] = (uint8_t)(bits >> (6 - 2 * (i % 4)));
-    }
+    size_t n;
+    const uint8_t *padding = memchr(base64.bytes, '=', base64.size);
+    const size_t digits = padding ? (size_t)(padding - base64.bytes) : base64.size;
+    if (sodium_base642bin(login, sizeof login, (const char *)base64.bytes, digits, NULL, &n, NULL,
+                          sodium_base64_VARIANT_ORIGINAL_NO_PADDING) != 0)
+        return false;
+    const uint32_t size = (uint32_t)n;
     const struct scan_text text = {login, size};
     const uint32_t colon = scan_skip(text, 0, scan_is_letter);
     return colon + 1 < size && login[colon] == ':' && colon < NAME_SIZE_MAX &&

@@ -5,7 +5,6 @@
 #include "proto/base/proxy.h"
 #include "proto/base/typed.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -28,53 +27,47 @@ static void warn_of_path(struct base_conf *conf, const char *section, const char
     }
 }
 
-static int read_url(struct base_conf *conf, const char *section, const char *url, char **base_url,
-                    char *error)
+bool edge_url_read(struct base_url *url, const char *text)
 {
-    const char *rest = strncmp(url, "https://", 8) == 0  ? url + 8
-                       : strncmp(url, "http://", 7) == 0 ? url + 7
-                                                         : NULL;
-    if (rest == NULL || *rest == '\0' || *rest == '/' || strpbrk(rest, "@?# ") != NULL)
-        return base_conf_fail(conf, section, "base_url", error,
-                              "expected http(s)://HOST[:PORT][/PATH]");
-    size_t n = strlen(url);
-    while (url[n - 1] == '/')
-        n--;
-    warn_of_path(conf, section, url, n);
-    *base_url = strndup(url, n);
-    return *base_url != NULL ? 0 : -ENOMEM;
+    (void)base_url_parse(url, text);
+    const char *address = base_url_after_scheme(text);
+    return base_url_is_http(text) && address < url->path &&
+           address + strcspn(address, "@ ") >= url->path;
 }
 
-bool edge_url_is_loopback(const char *url)
+static int read_url(struct base_conf *conf, const char *section, const char *text,
+                    struct fetch_server *server, struct base_url *url, char *error)
 {
-    char host[64];
-    struct in_addr v4;
-    const char *at = strstr(url, "://") + 3;
-    if (strncmp(at, "[::1]", 5) == 0)
-        return true;
-    size_t n = strcspn(at, ":/");
-    if (n >= sizeof host)
-        return false;
-    memcpy(host, at, n);
-    host[n] = '\0';
-    return strcmp(host, "localhost") == 0 ||
-           (inet_pton(AF_INET, host, &v4) == 1 && ntohl(v4.s_addr) >> 24 == 127);
+    size_t n = strlen(text);
+    while (n > 0 && text[n - 1] == '/')
+        n--;
+    server->base_url = strndup(text, n);
+    if (server->base_url == NULL)
+        return -ENOMEM;
+    if (!edge_url_read(url, server->base_url) || strpbrk(url->path, "@?# ") != NULL)
+        return base_conf_fail(conf, section, "base_url", error,
+                              "expected http(s)://HOST[:PORT][/PATH]");
+    if (url->host[0] == '\0')
+        base_conf_warn(conf, section, "base_url", "it is not a valid URL, so every call will fail");
+    warn_of_path(conf, section, text, n);
+    return 0;
 }
 
 /* Whoever is on the way could read a key that is sent without TLS, and spend with it. */
-int edge_connection_check(const struct fetch_server *server, struct base_conf *conf,
-                          const char *section, const char *key, char error[BASE_CONF_ERROR])
+int edge_connection_check(const struct fetch_server *server, const struct base_url *url,
+                          struct base_conf *conf, const char *section, const char *key,
+                          char error[BASE_CONF_ERROR])
 {
     bool allowed = false;
     int rc = base_conf_bool(conf, section, "allow_plain_http", &allowed, error);
     const bool has_secret = server->credential != NULL || server->refused_ms != NULL;
-    if (rc < 0 || allowed || !has_secret || strncmp(server->base_url, "https://", 8) == 0)
+    if (rc < 0 || allowed || !has_secret || base_url_is_https(server->base_url))
         return rc;
     if (server->proxy.url != NULL)
         return base_conf_fail(conf, section, key, error,
                               "http:// would show the API key to the proxy in clear text: use "
                               "https://, or set allow_plain_http = true if you trust the proxy");
-    if (edge_url_is_loopback(server->base_url))
+    if (base_url_is_loopback(url))
         return 0;
     return base_conf_fail(conf, section, key, error,
                           "http:// would send the API key over the network in clear text: use "
@@ -138,12 +131,9 @@ int edge_connection_read(struct fetch_server *server, struct base_url *url,
     server->http2 = v->http2.number;
     server->trusts_variables = true;
     set_timeouts(server, v);
-    const int rc = read_url(conf, section, v->base_url.text, &server->base_url, error);
+    const int rc = read_url(conf, section, v->base_url.text, server, url, error);
     if (rc < 0)
         return rc;
-    /* One such provider does not keep the edge from serving the others. */
-    if (!base_url_parse(url, server->base_url))
-        base_conf_warn(conf, section, "base_url", "it is not a valid URL, so every call will fail");
     return edge_connection_read_way(server, conf, section, error);
 }
 

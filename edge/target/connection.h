@@ -26,13 +26,15 @@ __attribute__((warn_unused_result)) int edge_connection_read_proxy(struct fetch_
                                                                    struct base_conf *conf,
                                                                    const char *section,
                                                                    char error[BASE_CONF_ERROR]);
-/* Returns whether the URL's host is "localhost" or a loopback address, without a DNS lookup. The
- * URL must contain "://", and no user name or password. */
-bool edge_url_is_loopback(const char *url);
+/* Parses a configured URL. Returns whether it is http(s)://HOST[:PORT][PATH] without a login. A
+ * host that libcurl refuses does not count as a fault here, so that one unusable service does not
+ * keep the edge from starting. url->host is "" then, and every request to it fails. */
+bool edge_url_read(struct base_url *url, const char *text);
 /* Checks that the server's credential will not cross the network in clear text. The setting
  * allow_plain_http turns this check off. `key` is the name of the setting that holds the URL, such
  * as "base_url"; it is used in the error message. */
 __attribute__((warn_unused_result)) int edge_connection_check(const struct fetch_server *server,
+                                                              const struct base_url *url,
                                                               struct base_conf *conf,
                                                               const char *section, const char *key,
                                                               char error[BASE_CONF_ERROR]);

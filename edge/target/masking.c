@@ -7,6 +7,8 @@
  */
 #include "edge/target/masking.h"
 
+#include "proto/text.h"
+
 #include <ctype.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -83,15 +85,15 @@ static bool skip(struct cursor *c, const char *text)
 static int take_hex(struct cursor *c, const char *prefix, const char *suffix)
 {
     struct cursor next = *c;
-    if (!skip(&next, prefix) || next.end - next.at < 2)
+    uint8_t value;
+    if (!skip(&next, prefix) || next.end - next.at < 2 ||
+        !proto_hex_parse((struct proto_str){next.at, 2}, &value, 1))
         return -1;
-    const char digits[] = {next.at[0], next.at[1], '\0'};
     next.at += 2;
-    if (!isxdigit((unsigned char)digits[0]) || !isxdigit((unsigned char)digits[1]) ||
-        !skip(&next, suffix))
+    if (!skip(&next, suffix))
         return -1;
     *c = next;
-    return (int)strtol(digits, NULL, 16);
+    return value;
 }
 
 /* Takes one character, which may be escaped. An error inside an error has further backslashes. */

@@ -63,7 +63,7 @@ static void warn_of_url(const struct edge_provider *p, struct base_conf *conf, c
 int edge_path_read(struct edge_provider *p, const char *version, struct base_conf *conf,
                    const char *section, char error[BASE_CONF_ERROR])
 {
-    const char *url = p->server.base_url, *path = strchr(strstr(url, "://") + 3, '/');
+    const char *path = p->url.path;
     if (edge_path_is_vertex(p))
         p->layout = EDGE_LAYOUT_VERTEX;
     if (has_invoke(p))
@@ -78,7 +78,7 @@ int edge_path_read(struct edge_provider *p, const char *version, struct base_con
     if (n == 0 || n > VERSION_MAX || version[n] != '\0')
         return base_conf_fail(conf, section, "api_version", error,
                               "expected a version, as 2024-10-21");
-    if (path == NULL)
+    if (*path == '\0')
         return base_conf_fail(conf, section, "base_url", error,
                               "expected https://RESOURCE.openai.azure.com/openai");
     if (strcmp(strrchr(path, '/'), "/openai") == 0)

@@ -103,7 +103,8 @@ static int read_credential(const struct reading *r, struct edge_provider *p)
 
 static int read_source(const struct reading *r, struct edge_provider *p)
 {
-    const int rc = edge_source_read(&p->credential, &p->server, r->conf, r->section, r->error);
+    const int rc =
+        edge_source_read(&p->credential, &p->server, &p->url, r->conf, r->section, r->error);
     if (p->credential == NULL)
         return rc;
     p->server.refused_ms = &p->credential->refused_ms;
@@ -417,7 +418,7 @@ int edge_provider_read(struct edge_provider *p, struct base_conf *conf, const ch
         if (is_provider || steps[i].of_moderator)
             rc = steps[i].read(&r, p);
     if (rc == 0)
-        rc = edge_connection_check(&p->server, conf, section, "base_url", error);
+        rc = edge_connection_check(&p->server, &p->url, conf, section, "base_url", error);
     if (rc == -ENOMEM)
         snprintf(error, BASE_CONF_ERROR, "%s: out of memory", base_conf_path(conf));
     return rc;

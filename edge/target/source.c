@@ -7,9 +7,9 @@
 #include "edge/target/connection.h"
 #include "edge/target/secret.h"
 #include "proto/base/clock.h"
+#include "proto/base/hosts.h"
 #include "proto/base/str.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -25,6 +25,7 @@ struct reading {
     const char *section;
     char *error;
     const struct fetch_server *server; /* the provider's */
+    const struct base_url *url;        /* its base_url */
     struct edge_credential *credential;
     struct cloud_source *source;
 };
@@ -113,31 +114,29 @@ static int read_file(const struct reading *r, const char *key)
 /* ---- token servers ---- */
 
 /* Returns whether plain HTTP to `url` stays on this machine. Metadata servers have no TLS, and
- * listen on addresses that the hypervisor or an agent answers. `host` points into `url`. */
-static bool is_local(const struct reading *r, const char *url, const char *host)
+ * listen on addresses that the hypervisor or an agent answers. */
+static bool is_local(const struct reading *r, const struct base_url *url)
 {
-    char name[32];
-    struct in_addr v4;
+    static const char metadata[] = "169.254.0.0/16, fd00:ec2::/32, metadata.google.internal";
     if (!cloud_source_asks_metadata(r->source))
-        return r->server->proxy.url == NULL && edge_url_is_loopback(url);
-    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(host, ":/"), host);
+        return r->server->proxy.url == NULL && base_url_is_loopback(url);
     /* App Service also uses private addresses, and it sets the variable itself. */
-    return strcmp(url, env_or("IDENTITY_ENDPOINT", "")) == 0 || edge_url_is_loopback(url) ||
-           base_starts_with(host, "[fd00:ec2::") || strcmp(name, "metadata.google.internal") == 0 ||
-           (inet_pton(AF_INET, name, &v4) == 1 && ntohl(v4.s_addr) >> 16 == (169 << 8 | 254));
+    return strcmp(url->text, env_or("IDENTITY_ENDPOINT", "")) == 0 || base_url_is_loopback(url) ||
+           base_hosts_match(metadata, url, BASE_HOSTS_EXACT);
 }
 
-static int check_url(const struct reading *r, const char *key, const char *url)
+static int check_url(const struct reading *r, const char *key, const char *text)
 {
     char word[URL_MAX + 1];
     struct schema_value plain_allowed;
-    const bool plain = strncmp(url, "http://", 7) == 0;
-    const char *host = plain ? url + 7 : strncmp(url, "https://", 8) == 0 ? url + 8 : "";
-    const size_t n = strcspn(host, "/");
-    if (n == 0 || strcspn(host, "@?#\\") < n || !cloud_word(word, sizeof word, proto_str_of(url)))
+    struct base_url url;
+    /* A query needs a path before it, and other parsers take a backslash for a slash. */
+    const bool is_valid = edge_url_read(&url, text) && (*url.path == '\0' || *url.path == '/') &&
+                          memchr(text, '\\', (size_t)(url.path - text)) == NULL;
+    if (!is_valid || !cloud_word(word, sizeof word, proto_str_of(text)))
         return REFUSE(r, key, "expected a token server at http(s)://HOST[:PORT]/PATH");
     const int rc = read_key(r, "allow_plain_http", &plain_allowed);
-    if (rc < 0 || !plain || plain_allowed.number || is_local(r, url, host))
+    if (rc < 0 || base_url_is_https(text) || plain_allowed.number || is_local(r, &url))
         return rc;
     return REFUSE(r, key,
                   "http:// would send secrets to the token server in clear text: use https://, or "
@@ -193,7 +192,7 @@ static int read_entra_scope(const struct reading *r)
 {
     const char *scope = get(r, "entra_scope");
     if (scope == NULL)
-        scope = strcasestr(r->server->base_url, ".services.ai.azure.com") != NULL
+        scope = strcasestr(r->url->host, ".services.ai.azure.com") != NULL
                     ? "https://ai.azure.com/.default"
                     : "https://cognitiveservices.azure.com/.default";
     r->source->kind = CLOUD_ENTRA;
@@ -241,9 +240,8 @@ static int read_google(const struct reading *r)
 /* A host is SERVICE.REGION.DOMAIN, for a private endpoint with a label in front. */
 static int read_aws_scope(const struct reading *r)
 {
-    char host[256], of_host[NAME_MAX_BYTES + 1] = "";
-    const char *at = strstr(r->server->base_url, "://") + 3;
-    (void)snprintf(host, sizeof host, "%.*s", (int)strcspn(at, ":/"), at);
+    char of_host[NAME_MAX_BYTES + 1] = "";
+    const char *host = r->url->host;
     const char *mantle = strstr(host, "bedrock-mantle");
     const char *label = mantle != NULL ? mantle : strstr(host, "bedrock-runtime");
     if (label != NULL)
@@ -335,7 +333,7 @@ static int read_address(const struct reading *r, const char *usual, const char *
     (void)snprintf(whole, sizeof whole, "%.*s%s", n, url, path);
     /* Whoever knows the path of ECS gets the task's keys, so it is kept apart and never shown. */
     if (cloud_source_asks_metadata(s)) {
-        char *slash = strchrnul(strstr(whole, "://") + 3, '/');
+        char *slash = whole + (base_url_path(whole) - whole);
         rc = keep(&s->path, slash);
         *slash = '\0';
     }
@@ -459,7 +457,7 @@ static int read_google_metadata(const struct reading *r)
     char url[URL_MAX + 2], path[256];
     struct proto_text t = proto_text_over(path, sizeof path);
     const char *host = env_or("GCE_METADATA_HOST", env_or("GCE_METADATA_IP", METADATA_URL));
-    (void)snprintf(url, sizeof url, "%s%s", strstr(host, "://") != NULL ? "" : "http://", host);
+    (void)snprintf(url, sizeof url, "%s%s", base_url_has_scheme(host) ? "" : "http://", host);
     fetch_put_parameter(&t, "/computeMetadata/v1/instance/service-accounts/default/token?scopes=",
                         CLOUD_GOOGLE_SCOPE);
     r->source->kind = CLOUD_GOOGLE_WORKLOAD;
@@ -509,13 +507,15 @@ static int read_key_file(const struct reading *r)
 }
 
 int edge_source_read(struct edge_credential **out, const struct fetch_server *server,
-                     struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR])
+                     const struct base_url *url, struct base_conf *conf, const char *section,
+                     char error[BASE_CONF_ERROR])
 {
     static const struct {
         const char *prefix;
         int (*read)(const struct reading *r);
     } clouds[] = {{"entra_", read_entra}, {"google_", read_google}, {"aws_", read_aws}};
-    struct reading r = {.conf = conf, .section = section, .error = error, .server = server};
+    struct reading r = {
+        .conf = conf, .section = section, .error = error, .server = server, .url = url};
     struct schema_value watch;
     const int rc = read_key(&r, "watch_key_file", &watch);
     const bool watches = watch.number;

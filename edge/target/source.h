@@ -9,12 +9,14 @@
 
 #include "edge/target/credential.h"
 #include "proto/base/conf.h"
+#include "proto/base/url.h"
 
 /* Creates *out from the section's source of credentials, or leaves it NULL if the section names
- * none. The caller releases *out, even on failure. `server` has the provider's connection settings.
- * Returns 0, -ENOMEM, or another negative errno with "FILE:LINE: cause" in `error`. */
+ * none. The caller releases *out, even on failure. `server` and `url` are the provider's. Returns
+ * 0, -ENOMEM, or another negative errno with "FILE:LINE: cause" in `error`. */
 __attribute__((warn_unused_result)) int
 edge_source_read(struct edge_credential **out, const struct fetch_server *server,
-                 struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR]);
+                 const struct base_url *url, struct base_conf *conf, const char *section,
+                 char error[BASE_CONF_ERROR]);
 
 #endif

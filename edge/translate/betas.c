@@ -3,6 +3,7 @@
 
 #include "edge/dialect/find.h"
 #include "edge/fetch/encode.h"
+#include "proto/base/hash.h"
 #include "proto/base/str.h"
 #include "proto/text/each.h"
 
@@ -35,12 +36,9 @@ enum { OWNERS = sizeof owners / sizeof *owners };
 
 /* ---- what the provider has refused ---- */
 
-static uint32_t hash_of(struct proto_str name) /* FNV-1a */
+static uint32_t hash_of(struct proto_str name)
 {
-    uint32_t hash = 2166136261U;
-    for (uint32_t i = 0; i < name.n; i++)
-        hash = (hash ^ (uint8_t)name.p[i]) * 16777619U;
-    return hash;
+    return (uint32_t)base_hash(0, name.p, name.n);
 }
 
 static bool is_refused(const struct edge_refused *r, struct proto_str name)

@@ -16,6 +16,16 @@ static bool copy_name(char out[EDGE_TRANSLATED_NAME_MAX + 1], struct proto_str n
     return true;
 }
 
+/* The upper half of FNV-1a. Providers cache and store the shortened name, so edges of all releases
+ * must give it the same ending. */
+static unsigned ending_of(const char *name)
+{
+    uint64_t hash = UINT64_C(0xcbf29ce484222325);
+    for (; *name != '\0'; name++)
+        hash = (hash ^ (unsigned char)*name) * UINT64_C(0x100000001b3);
+    return (unsigned)(hash >> 32);
+}
+
 bool tool_name(struct tool *t, struct proto_str space, struct proto_str name)
 {
     enum { HASH_BYTES = 9 }; /* '_' and eight digits */
@@ -28,7 +38,7 @@ bool tool_name(struct tool *t, struct proto_str space, struct proto_str name)
     int n =
         snprintf(whole, sizeof whole, "%s%s%s", plain ? "" : t->space, plain ? "" : "__", t->name);
     if (n > TOOL_FUNCTION_MAX) {
-        const unsigned hash = (unsigned)(edge_text_hash(proto_str_of(whole)) >> 32);
+        const unsigned hash = ending_of(whole);
         n = TOOL_FUNCTION_MAX - HASH_BYTES;
         while (n > 0 && (whole[n] & 0xc0) == 0x80) /* inside a character */
             n--;

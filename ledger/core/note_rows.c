@@ -6,6 +6,7 @@
 #include "ledger/core/customer.h"
 #include "ledger/core/note.h"
 #include "ledger/core/page.h"
+#include "proto/text.h"
 
 static uint8_t kind_of(const struct page *p)
 {
@@ -134,26 +135,15 @@ static bool note_row(struct page *p, uint32_t number)
     RETURN_ROW(p, note_row, &v)
 }
 
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9')
-        return c - '0';
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
 /* The key of the org whose present credential has this hash; 0: none. */
 static uint32_t key_by_cred(struct page *p, struct proto_str hex)
 {
-    struct proto_hash cred = {{0}};
+    char lower_case[PROTO_HASH_TEXT];
+    struct proto_hash cred;
     struct core_key k;
-    if (hex.n != 2 * sizeof cred.b)
+    if (!proto_hex_parse(hex, cred.b, sizeof cred.b) ||
+        !proto_str_eq(hex, proto_str_of(proto_hash_print(&cred, lower_case))))
         return 0;
-    for (uint32_t i = 0; i < hex.n; i++) {
-        const int digit = hex_digit(hex.p[i]);
-        if (digit < 0)
-            return 0;
-        cred.b[i / 2] = (uint8_t)(cred.b[i / 2] << 4 | digit);
-    }
     core_key_bytes(&k, CORE_TABLE_cred, cred.b, sizeof cred.b);
     const struct core_cred *found = core_get(p->m, &k);
     return found && found->stale == 0 && proto_uuid_eq(&found->org, &p->q->org) ? found->key : 0;

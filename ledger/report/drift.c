@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/report/drift.h"
 
+#include "proto/base/hash.h"
+
 #include <errno.h>
 #include <stdlib.h>
 
@@ -27,12 +29,9 @@ void drift_close(struct drift *d)
     d->slots = d->touched = NULL;
 }
 
-/* The last eight bytes of a UUIDv7 are random. */
 static uint32_t slot_of(const struct proto_uuid *org)
 {
-    uint64_t h;
-    memcpy(&h, org->b + 8, sizeof h);
-    return (uint32_t)((h * UINT64_C(0x9e3779b97f4a7c15)) >> 40) % SLOTS;
+    return (uint32_t)(base_hash(0, org->b, sizeof org->b) % SLOTS);
 }
 
 static bool has_tables(struct drift *d)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/report/live.h"
 
+#include "proto/base/hash.h"
+
 #include <stdlib.h>
 
 struct live_org {
@@ -14,9 +16,7 @@ struct live_org {
 
 static size_t place_of(const struct proto_uuid *org, unsigned probe)
 {
-    uint64_t half[2];
-    memcpy(half, org->b, sizeof half);
-    return (((half[0] ^ half[1]) * UINT64_C(0x9e3779b97f4a7c15) >> 50) + probe) % LIVE_ORGS;
+    return (base_hash(0, org->b, sizeof org->b) % LIVE_ORGS + probe) % LIVE_ORGS;
 }
 
 static struct live_org *find(const struct live *l, const struct proto_uuid *org)

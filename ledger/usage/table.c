@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/table.h"
 
+#include "proto/base/hash.h"
 #include "proto/base/random.h"
 
 #include <stdlib.h>
@@ -46,20 +47,9 @@ struct proto_str usage_table_key(const struct usage_table *t, uint32_t i)
                               t->entries[i].key_n};
 }
 
-static uint64_t mix(uint64_t word)
-{
-    const __uint128_t product = (__uint128_t)word * UINT64_C(0x9e3779b97f4a7c15);
-    return (uint64_t)(product >> 64) ^ (uint64_t)product;
-}
-
 static uint32_t hash_of(const struct usage_table *t, const uint8_t *key, size_t n)
 {
-    uint64_t hash = t->seed + n, word;
-    for (; n >= sizeof word; key += sizeof word, n -= sizeof word) {
-        memcpy(&word, key, sizeof word);
-        hash = mix(hash ^ word);
-    }
-    return (uint32_t)mix(hash ^ base_get_be(key, (unsigned)n));
+    return (uint32_t)base_hash(t->seed, key, n);
 }
 
 /* The key's slot, or the free one where it belongs. */

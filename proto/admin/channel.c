@@ -4,6 +4,7 @@
  */
 #include "proto/admin/nouns.h"
 
+#include "proto/base/url.h"
 #include "proto/hash.h"
 #include "proto/text/plain.h"
 #include "proto/vault.h"
@@ -37,19 +38,13 @@ static bool check_email(struct admin_reader *r, const char *to, char hint[PROTO_
 static bool check_url(struct admin_reader *r, unsigned kind, const char *to,
                       char hint[PROTO_NAME_MAX + 1])
 {
-    const bool secure = strncmp(to, "https://", 8) == 0;
-    const bool plain = strncmp(to, "http://", 7) == 0 && kind == PROTO_CHANNEL_webhook;
-    const char *host = to + (secure ? 8 : 7);
-    if ((!secure && !plain) || !is_printable(to, "\\\"<>") || strcspn(host, "/?#") == 0)
+    char address[BASE_URL_ADDRESS_BYTES];
+    struct base_url url;
+    const bool has_scheme =
+        kind == PROTO_CHANNEL_webhook ? base_url_is_http(to) : base_url_is_https(to);
+    if (!has_scheme || !is_printable(to, "\\\"<>") || !base_url_parse(&url, to))
         return admin_refuse(r, "to", ": expected an address that begins with https://");
-    size_t n = strcspn(host, "/?#");
-    const char *at = memchr(host, '@', n); /* a password may stand before it */
-    if (at != NULL) {
-        n -= (size_t)(at + 1 - host);
-        host = at + 1;
-    }
-    snprintf(hint, PROTO_NAME_MAX + 1, "%.*s", (int)(n < PROTO_NAME_MAX ? n : PROTO_NAME_MAX),
-             host);
+    snprintf(hint, PROTO_NAME_MAX + 1, "%.*s", PROTO_NAME_MAX, base_url_address(&url, address));
     return true;
 }
 

@@ -4,6 +4,7 @@
  */
 #include "proto/admin/names.h"
 
+#include "proto/base/hash.h"
 #include "proto/base/typed.h"
 #include "proto/family.h"
 #include "proto/text.h"
@@ -71,11 +72,12 @@ static uint64_t hash_of(struct proto_str name)
     int32_t codes[CODES_MAX];
     const size_t n =
         decompose(bare(name), UTF8PROC_CASEFOLD | UTF8PROC_COMPAT | UTF8PROC_IGNORE, codes);
-    uint64_t hash = UINT64_C(0xcbf29ce484222325); /* FNV-1a */
+    size_t kept = 0;
+    int32_t plain[CODES_MAX];
     for (size_t i = 0; i < n; i++)
         if ((codes[i] < 0x300 || codes[i] > 0x36f) && !is_second_space(codes, i))
-            hash = (hash ^ (uint64_t)without_stroke(codes[i])) * UINT64_C(0x100000001b3);
-    return hash;
+            plain[kept++] = without_stroke(codes[i]);
+    return base_hash(0, plain, kept * sizeof *plain);
 }
 
 bool admin_names_alike(struct proto_str a, struct proto_str b)

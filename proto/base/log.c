@@ -2,6 +2,7 @@
 #include "proto/base/log.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/hash.h"
 
 #include <stdarg.h>
 #include <stdatomic.h>
@@ -137,12 +138,8 @@ static _Atomic uint64_t left_out_ever;
 
 static struct cause *cause_of(const char *event, const char *cause)
 {
-    uint32_t h = 2166136261u; /* FNV-1a */
-    for (const char *p = event; *p != '\0'; p++)
-        h = (h ^ (unsigned char)*p) * 16777619u;
-    for (const char *p = cause; p != NULL && *p != '\0'; p++)
-        h = (h ^ (unsigned char)*p) * 16777619u;
-    return &causes[h % BASE_LOG_CAUSES];
+    const uint64_t hash = base_hash_text(base_hash_text(0, event), cause != NULL ? cause : "");
+    return &causes[hash % BASE_LOG_CAUSES];
 }
 
 /* true for one caller per second. */

@@ -3,27 +3,29 @@
 
 #include "proto/base/str.h"
 #include "proto/base/typed.h"
+#include "proto/base/url.h"
 
-#include <ctype.h>
+#include <curl/curl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
 /* ---- the URL ---- */
 
-/* A percent sign without two hex digits stands for itself. */
-static void decode(char *out, const char *p, const char *end)
+/* A percent sign without two hex digits stands for itself. Returns false if memory runs out. */
+static bool decode(char *out, const char *p, const char *end)
 {
-    while (p < end) {
-        if (*p == '%' && end - p > 2 && isxdigit((unsigned char)p[1]) &&
-            isxdigit((unsigned char)p[2])) {
-            *out++ = (char)strtol((const char[]){p[1], p[2], '\0'}, NULL, 16);
-            p += 3;
-        } else {
-            *out++ = *p++;
-        }
-    }
+    int n;
     *out = '\0';
+    if (p >= end)
+        return true;
+    char *decoded = curl_easy_unescape(NULL, p, (int)(end - p), &n);
+    if (decoded == NULL)
+        return false;
+    memcpy(out, decoded, (size_t)n + 1);
+    explicit_bzero(decoded, (size_t)n);
+    curl_free(decoded);
+    return true;
 }
 
 struct scheme {
@@ -37,7 +39,7 @@ static const struct scheme *take_scheme(const char **text)
                                             {"https://", ":443"},
                                             {"socks5://", ":1080"},
                                             {"socks5h://", ":1080"}};
-    if (strstr(*text, "://") == NULL)
+    if (!base_url_has_scheme(*text))
         return &schemes[0];
     for (size_t i = 0; i < sizeof schemes / sizeof *schemes; i++) {
         const size_t n = strlen(schemes[i].prefix);
@@ -73,7 +75,7 @@ bool base_proxy_parse(struct base_proxy *p, const char *text)
     const struct scheme *scheme = take_scheme(&login);
     if (scheme == NULL)
         return false;
-    const char *end = login + strcspn(login, "/?#");
+    const char *end = base_url_path(text);
     if (*end != '\0' && strcmp(end, "/") != 0)
         return false;
     const char *at = strrchr(login, '@');
@@ -84,12 +86,12 @@ bool base_proxy_parse(struct base_proxy *p, const char *text)
         return false;
     if (!write_url(url, scheme, host, (size_t)(end - host)))
         return false;
-    memcpy(p->url, url, strlen(url) + 1);
     if (at != NULL) {
         const char *user_end = MIN(login + strcspn(login, ":"), at);
-        decode(p->user, login, user_end);
-        decode(p->password, user_end + 1, at);
+        if (!decode(p->user, login, user_end) || !decode(p->password, user_end + 1, at))
+            return false;
     }
+    memcpy(p->url, url, strlen(url) + 1);
     return true;
 }
 

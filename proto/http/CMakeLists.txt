@@ -6,6 +6,6 @@ add_library(holdfast_http STATIC
 target_link_libraries(holdfast_http PUBLIC holdfast_net hf::uv hf::llhttp Threads::Threads)
 target_link_libraries(holdfast_http PRIVATE hf::zlib hf::zstd)
 
-# The server's TLS engine. It is a library of its own, because a node must not link OpenSSL.
+# The server's TLS engine. It is a library of its own, because a node must not link libssl.
 add_library(holdfast_https STATIC server_tls.c tls_session.c)
 target_link_libraries(holdfast_https PUBLIC holdfast_http PRIVATE hf::bearssl hf::openssl)

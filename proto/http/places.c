@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/http/places.h"
 
+#include "proto/base/hash.h"
 #include "proto/base/random.h"
 #include "proto/http/connection.h"
 
@@ -23,12 +24,9 @@ void http_places_init(struct http_places *p, size_t few)
 uint16_t http_places_crowd(const struct http_places *p, const char *address)
 {
     uint8_t six[16];
-    uint64_t hash = p->secret;
-    const bool is_six = inet_pton(AF_INET6, address, six) == 1;
-    const uint8_t *bytes = is_six ? six : (const uint8_t *)address;
-    for (size_t i = 0, n = is_six ? NETWORK_BYTES : strlen(address); i < n; i++)
-        hash = (hash ^ bytes[i]) * UINT64_C(0x9e3779b97f4a7c15) ^ hash >> 32;
-    return (uint16_t)(hash >> 32) % HTTP_CROWDS;
+    if (inet_pton(AF_INET6, address, six) == 1)
+        return (uint16_t)(base_hash(p->secret, six, NETWORK_BYTES) % HTTP_CROWDS);
+    return (uint16_t)(base_hash_text(p->secret, address) % HTTP_CROWDS);
 }
 
 void http_places_vouch(struct http_places *p, struct http_connection *c,

@@ -4,6 +4,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/conf.h"
 #include "proto/base/log.h"
+#include "proto/base/loopback.h"
 #include "proto/net/client_cert.h"
 #include "proto/net/conn_maker.h"
 #include "proto/net/handshakes.h"
@@ -181,11 +182,6 @@ static int listen_on(struct net_listener *n, const struct sockaddr *address)
     return 0;
 }
 
-static bool is_loopback(struct in6_addr a)
-{
-    return IN6_IS_ADDR_LOOPBACK(&a) || (IN6_IS_ADDR_V4MAPPED(&a) && a.s6_addr[12] == IN_LOOPBACKNET);
-}
-
 /* A resolver may fall back to loopback for the machine's own name. The port does not follow there. */
 static void follow_name(struct net_listener *n, const struct addrinfo *info)
 {
@@ -195,9 +191,11 @@ static void follow_name(struct net_listener *n, const struct addrinfo *info)
         if (memcmp(&address, &n->bound, sizeof address) == 0)
             return;
     }
-    for (const struct addrinfo *a = info; a && rv != 0; a = a->ai_next)
-        if (is_loopback(n->bound) || !is_loopback(net_address_of(a->ai_addr)))
+    for (const struct addrinfo *a = info; a && rv != 0; a = a->ai_next) {
+        const struct in6_addr address = net_address_of(a->ai_addr);
+        if (base_address_is_loopback(&n->bound) || !base_address_is_loopback(&address))
             rv = listen_on(n, a->ai_addr);
+    }
     if (rv == 0)
         base_log(BASE_LOG_INFO, "port_moved", BASE_S("port", n->config.address), NULL);
     else

@@ -4,6 +4,7 @@
 #include "proto/base/log.h"
 #include "proto/base/typed.h"
 #include "proto/net/pem.h"
+#include "proto/text.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -37,26 +38,12 @@ struct net_revoked {
 
 /* ---- the file ---- */
 
-static int digit(char c)
-{
-    if (c >= '0' && c <= '9')
-        return c - '0';
-    c |= 0x20; /* lower case */
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
 /* The line's first word, if it is `size` bytes in hex. */
 static bool parse_hex(const char *line, size_t n, uint8_t *out, size_t size)
 {
     if (n < 2 * size || (n > 2 * size && !base_typed_blank(line + 2 * size, n - 2 * size)))
         return false;
-    for (size_t i = 0; i < size; i++) {
-        int high = digit(line[2 * i]), low = digit(line[2 * i + 1]);
-        if (high < 0 || low < 0)
-            return false;
-        out[i] = (uint8_t)(high << 4 | low);
-    }
-    return true;
+    return proto_hex_parse((struct proto_str){line, (uint32_t)(2 * size)}, out, size);
 }
 
 /* A malformed signature counts as a remark. */

@@ -8,4 +8,4 @@ file(CONFIGURE OUTPUT built_in.c
 
 add_library(holdfast_prices STATIC change.c choice.c derive.c doubt.c edit.c family.c genai.c genai_price.c litellm.c litellm_keys.c
     litellm_options.c match.c open.c openrouter.c rows.c table.c ${CMAKE_CURRENT_BINARY_DIR}/built_in.c)
-target_link_libraries(holdfast_prices PUBLIC holdfast_proto holdfast_provider hf::yyjson)
+target_link_libraries(holdfast_prices PUBLIC holdfast_proto holdfast_presets hf::yyjson)

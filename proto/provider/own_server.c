@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/provider/own_server.h"
 
-#include "proto/base/str.h"
+#include "proto/base/url.h"
 
 #include <fnmatch.h>
+#include <string.h>
 #include <yyjson.h>
 
 /* Ollama lists a model as [[HOST/]NAMESPACE/]MODEL:TAG, with its namespace as the owner. */
@@ -53,12 +54,14 @@ struct provider_server provider_server_of_list(const char *list)
 
 bool provider_server_may_bill(const char *kind, const char *base_url, bool has_key)
 {
-    return has_key && base_starts_with(base_url, "https://") && strcmp(kind, "ollama") != 0;
+    return has_key && base_url_is_https(base_url) && strcmp(kind, "ollama") != 0;
 }
 
 bool provider_is_ollama_cloud(const char *base_url, const char *model)
 {
     const int flags = FNM_EXTMATCH | FNM_CASEFOLD;
-    return fnmatch("http?(s)://*(+([!/.]).)ollama.com?([:/]*)", base_url, flags) == 0 ||
+    struct base_url url;
+    (void)base_url_parse(&url, base_url);
+    return fnmatch("?(*.)ollama.com", url.host, flags) == 0 ||
            fnmatch("*:?(*-)cloud", model, flags) == 0;
 }

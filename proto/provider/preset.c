@@ -125,53 +125,6 @@ const struct provider_preset *provider_preset_default(const char *name, bool has
     return preset;
 }
 
-static bool has_domain_of(const struct provider_preset *preset, const char *url)
-{
-    const char *host = strstr(url, "://");
-    if (host == NULL)
-        return false;
-    host += strlen("://");
-    const size_t n = strcspn(host, ":/");
-    for (struct proto_str list = proto_str_of(preset->domains); list.n > 0;) {
-        const struct proto_str domain = proto_str_take(&list, ' ');
-        if (domain.n == n && strncasecmp(domain.p, host, n) == 0)
-            return true;
-    }
-    return false;
-}
-
-const struct provider_preset *provider_plain_host(const char *name, const char *kind,
-                                                  const char *base_url)
-{
-    const struct provider_preset *of_kind = provider_preset_named(kind);
-    if (of_kind == NULL || of_kind->price_prefix != NULL)
-        return NULL;
-    for (const struct provider_preset *p = provider_presets; p->name != NULL; p++)
-        if (provider_preset_is_plain(p) && has_domain_of(p, base_url))
-            return p;
-    const struct provider_preset *named = provider_preset_named(name);
-    if (of_kind == &provider_presets[PRESET_other] && named != NULL &&
-        provider_preset_is_plain(named))
-        return named;
-    return NULL;
-}
-
-bool provider_reports_cost(const char *kind, const char *base_url)
-{
-    const struct provider_preset *preset = provider_plain_host("", kind, base_url);
-    if (preset == NULL)
-        preset = provider_preset_named(kind);
-    return preset != NULL && preset->reports_cost;
-}
-
-const char *provider_preset_trust_cost(const struct provider_preset *preset, const char *base_url)
-{
-    if (preset->reports_cost && provider_preset_is_plain(preset) &&
-        !has_domain_of(preset, base_url))
-        return "auto";
-    return NULL;
-}
-
 void provider_preset_put_names(struct proto_text *t)
 {
     for (const struct provider_preset *p = provider_presets; p->name != NULL; p++) {

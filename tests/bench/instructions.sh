@@ -3,7 +3,7 @@
 # usage: instructions.sh CORE_BENCH COMPILER [--write]
 # Counts the instructions of the core's hot commands and of calls through an edge (callgrind), and
 # compares them with instructions.txt. edge-bench stands beside CORE_BENCH. The counts do not depend on
-# what else the machine does (steady.h). Only the program's own code counts, because libc, Nettle and
+# what else the machine does (steady.h). Only the program's own code counts, because libc, OpenSSL and
 # hash_many.c run other code on other processors. --write replaces the baseline of COMPILER.
 set -euo pipefail
 

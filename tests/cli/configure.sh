@@ -5,7 +5,6 @@
 set -u
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/lib.sh"
-mkdir "$place/mbedtls"
 cat >"$place/CMakeLists.txt" <<CMAKE
 cmake_minimum_required(VERSION 3.25...4.4)
 project(dependencies C)
@@ -14,18 +13,17 @@ get_target_property(raft hf::raft INTERFACE_LINK_LIBRARIES)
 message(STATUS "linking \${raft}")
 CMAKE
 
-# configure LIBRAFT MBEDTLS STATUS TEXT: with these versions, cmake has that status and output.
+# configure LIBRAFT STATUS TEXT: with this version, cmake has that status and output.
 configure() {
     printf 'Name: raft\nDescription: raft\nVersion: %s\n' "$1" >"$place/raft.pc"
-    printf '#define MBEDTLS_VERSION_STRING "%s"\n' "$2" >"$place/mbedtls/build_info.h"
-    PKG_CONFIG_PATH=$place expect "$3" "$4" cmake -S "$place" -B "$place/build" -U '*RAFT*' \
-        -DHOLDFAST_STATIC= -DHF_mbedtls_INCLUDE="$place"
+    PKG_CONFIG_PATH=$place expect "$2" "$3" cmake -S "$place" -B "$place/build" -U '*RAFT*' \
+        -DHOLDFAST_STATIC=
 }
 
-configure 0.22.1 3.6.4 0 /libraft.a
-configure 0.15.0 3.6.4 1 "libraft 0.22.1 is required (found: '0.15.0')"
-configure 0.22.2 3.6.4 1 "libraft 0.22.1 is required (found: '0.22.2')"
-configure 0.22.1 4.1.0 1 "mbedTLS 2.28 or 3.x is required (found: '4.1.0')"
+configure 0.22.1 0 /libraft.a
+configure 0.15.0 1 "libraft 0.22.1 is required (found: '0.15.0')"
+configure 0.22.2 1 "libraft 0.22.1 is required (found: '0.22.2')"
+
 # configure_nng VERSION STATUS TEXT: the same for a source package of libnng.
 configure_nng() {
     echo "$1" >"$place/nng/debian-version"

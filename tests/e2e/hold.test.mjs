@@ -173,7 +173,7 @@ test('F63_the_client_of_the_documentation_works', async (t) => {
     const folder = temporary(t);
     const library = existsSync('/usr/include/msgpack/pack.h') && (await run('sh', ['-c', 'ls /usr/lib/*/libmsgpack-c.so'], { check: false })).status === 0
         ? '-lmsgpack-c' : '-lmsgpackc';
-    await run('cc', ['-Wall', '-Werror', join(root, 'docs/examples/client.c'), '-o', 'client', '-lnng', library, '-lnettle'], { cwd: folder });
+    await run('cc', ['-Wall', '-Werror', join(root, 'docs/examples/client.c'), '-o', 'client', '-lnng', library, '-lcrypto'], { cwd: folder });
     const leader = await cluster.leader();
     const text = readFileSync(join(cluster.dir, 'cluster.conf'), 'utf8');
     const [, address] = new RegExp(`\\[node ${leader}\\][^[]*?^client *= *(\\S+)`, 'm').exec(text);

@@ -24,8 +24,8 @@ const authority = await makeAuthority({ after }, { names: 'IP:127.0.0.1' });
 const TABLE_DATE = readFileSync(join(root, 'proto/prices/built-in.prices'), 'utf8').match(/^date (\S+)/m)[1];
 
 let answer; // how both servers answer
-async function listening(server, host = '127.0.0.1') {
-    await once(server.listen(0, host), 'listening');
+async function listening(server) {
+    await once(server.listen(0, '127.0.0.1'), 'listening');
     after(() => server.close().closeAllConnections());
     return server.address().port;
 }
@@ -396,7 +396,6 @@ test('a_bad_download_changes_nothing_and_says_why', async () => {
     const good = JSON.stringify({ fresh: entry(1, 2) });
     const text = (body, headers) => (response) => response.writeHead(200, headers).end(body);
     const redirect = (location) => (response, request) => request.url === '/good' ? response.end(good) : response.writeHead(301, { location }).end();
-    const elsewhere = await listening(createServer((request, response) => response.end(good)), '127.0.0.2'); // stands for another host
     const bomb = gzipSync(Buffer.alloc(65 << 20, ' '), { level: 1 });
     for (const [how, status, why, ...args] of [
         [(response) => response.writeHead(404).end(good), 3, /map\.json: .*HTTP status 404/],
@@ -418,7 +417,7 @@ test('a_bad_download_changes_nothing_and_says_why', async () => {
         [text(good), 3, /--ca-file.* no usable certificate/, '--ca-file', written(good)],
         [text(good), 3, /name/, '--from', `https://localhost:${securePort}/map.json`],
         [text(good), 2, /expected https:/, '--from', `file://localhost${written(good)}`],
-        [text(good), 2, /expected https:/, '--from', `http://127.0.0.2:${elsewhere}`],
+        [text(good), 2, /expected https:/, '--from', 'http://prices.invalid/map.json'],
     ]) {
         answer = how;
         const result = await update('--yes', ...args);

@@ -159,7 +159,7 @@ test('F65_one_command_makes_the_packages', async (t) => {
         }
         assert.match(text(moved, 'share/doc/holdfast/NEEDS.txt'), deb.includes('+deb12') ? / glibc 2\.34 or newer/ : / glibc 2\.\d+ or newer/);
         const licences = join(moved, 'share/doc/holdfast/licenses');
-        assert.match(text(licences, 'SOURCES.txt'), /^libnettle8\S* +apt-get source nettle=\d/m);
+        assert.match(text(licences, 'SOURCES.txt'), /^libsodium\d\S* +apt-get source libsodium=\d/m);
         assert.ok(existsSync(join(licences, 'libbearssl0.txt')) && existsSync(join(licences, 'common-licenses/LGPL-3')));
     });
 

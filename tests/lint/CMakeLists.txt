@@ -9,10 +9,8 @@ if(TARGET holdfast_core)
     add_test(NAME lint.core_symbols
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/core_symbols.sh $<TARGET_FILE:holdfast_core>)
 endif()
-if(TARGET holdfast-ledger)
-    add_test(NAME lint.node_libraries
-             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_libraries.sh $<TARGET_FILE:holdfast-ledger>)
-endif()
+list(TRANSFORM shipped REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE programs) # cmake/Install.cmake
+add_test(NAME lint.libraries COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/libraries.sh ${programs})
 # No source files that need each other: one build of the product shows it.
 add_test(NAME lint.circles COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/circles.sh ${CMAKE_BINARY_DIR})
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND NOT HOLDFAST_SANITIZE) # only this build has all tests

@@ -3,6 +3,7 @@
 # What must stand in no file of the repository: hosts of package registries and mirrors (the
 # machine's own configuration names them), paths of somebody's machine, and unfinished marks.
 # In edge/, code must ask the columns of a dialect or a provider's kind, and not which one it is.
+# A URL has one parser, so no other code looks for its host.
 # This folder is left out, because it names them to find them.
 set -euo pipefail
 . "$(dirname "$0")/files.sh"
@@ -26,4 +27,5 @@ find_all 'path of one machine' '(^|[^A-Za-z0-9_.])/(work|tmp/hf|home/[a-z]+|root
 find_all 'unfinished' '\b(TODO|FIXME)\b'
 find_all 'add a column to struct edge_dialect' '[=!]= *&edge_dialect_\w+|&edge_dialect_\w+ *[=!]=' edge/
 find_all 'add a column to edge/target/kind.c' '(cmp|strstr)\([^()]*kind->name' edge/
+find_all 'use proto/base/url.h' 'str(case)?str\([^;]*"://"\)' '\(edge\|ledger\|proto\|tools\)/'
 exit $status

@@ -88,6 +88,9 @@ fresh
 plant edge/main.c "$spdx" 'a = d == &edge_dialect_chat;' 'b = strcmp(p->kind->name, "azure");'
 fails names.sh 'edge/main.c:2:== &edge_dialect_chat'
 fails names.sh 'edge/main.c:3:cmp(p->kind->name'
+fresh
+plant tools/ctl/main.c "$spdx" 'host = strstr(url, "://") + 3;'
+fails names.sh 'tools/ctl/main.c:2:strstr(url'
 
 fresh
 plant edge/main.c 'int x;'
@@ -134,6 +137,27 @@ for name in clock_gettime rand fopen getenv printf time socket arc4random qsort;
     build "uses_$name" "extern void $name(void); void core_x(void); void core_x(void) { $name(); }" 2>/dev/null
     symbols "uses_$name" "uses $name,"
 done
+
+# The lint of libraries reads programs: link small ones against empty libraries.
+program() { # program NAME LIBRARY FUNCTION: it needs that library, and defines that function
+    "$cc" -shared -x c /dev/null -o "$tree/lib$2.so"
+    echo "void $3(void) {} int main(void) {}" |
+        "$cc" -x c - -o "$tree/$1" -L"$tree" -Wl,--no-as-needed,-rpath,"$tree" -l"$2"
+}
+libraries() { # libraries NAME TEXT: fails naming TEXT
+    local output
+    if output=$("$here/libraries.sh" "$tree/$1") || [[ $output != *"$2"* ]]; then
+        echo "selftest: libraries.sh did not refuse $2: $output" && failures=$((failures + 1))
+    fi
+}
+program holdfast-edge curl own
+"$here/libraries.sh" "$tree/holdfast-edge" || { echo 'selftest: a listed library failed' && failures=$((failures + 1)); }
+program holdfast-edge nettle own
+libraries holdfast-edge 'libnettle.so is not on the list'
+program holdfastctl curl mbedtls_sha256
+libraries holdfastctl 'mbedtls_sha256 belongs to a fourth'
+program holdfast-ledger curl own
+libraries holdfast-ledger 'libcurl.so must not be loaded by a node'
 
 [ $failures = 0 ] || exit 1
 echo 'selftest: every lint fails on what it is for'

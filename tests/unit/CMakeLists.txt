@@ -6,7 +6,7 @@ set(one_thread admin alert_shares args atomic_file backup billed captured_edge c
     edge_errors estimate family findings forecast formats guard handover histogram http_memory http_parser
     http_places http_rules http_server intake journal load log long_texts members message money node node_config
     outbound outline prices profile progress pump read_on redact refusal refusals scan sections sheet sse state_sweep stripe
-    health slices slow_disk targets tenure typed usage usage_store usage_zones vote_store wire zone_data)
+    health slices slow_disk targets tenure typed url usage usage_store usage_zones vote_store wire zone_data)
 
 # hf_unit_test(NOUN libs...): tests/unit/test_NOUN.c, run by ctest as unit.NOUN.
 function(hf_unit_test noun)
@@ -39,6 +39,7 @@ hf_unit_test(wire holdfast_proto)
 hf_unit_test(sections holdfast_edge)
 hf_unit_test(conf holdfast_base)
 hf_unit_test(typed holdfast_admin)
+hf_unit_test(url holdfast_url)
 hf_unit_test(roster holdfast_node)
 hf_unit_test(cluster_conf holdfast_client)
 hf_unit_test(ledger_client holdfast_client holdfast_certs)

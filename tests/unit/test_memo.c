@@ -111,13 +111,14 @@ static void compare(struct run *r, struct proto_str body)
     struct base_buf out[2] = {{0}};
     struct edge_memo_visit visit;
     CHECK(edge_call_read(&call, body.p, body.n, &error));
-    edge_memo_begin(&visit, r->memo, &policy->id, &cred,
-                    samples_random(&r->seed, 4) == 0 ? 64 : SIZE_MAX);
+    CHECK(edge_memo_begin(&visit, r->memo, &policy->id, &cred,
+                          samples_random(&r->seed, 4) == 0 ? 64 : SIZE_MAX));
     for (size_t i = 0; i < 2; i++) {
         edge_guard_init(&g[i], policy, r->scanner, &cred);
         g[i].memo = i == 1 ? &visit : NULL;
         (void)edge_guard_request(&g[i], &call, &out[i]);
     }
+    edge_memo_end(&visit);
     if (visit.spent) {
         CHECK(!edge_guard_ok(&g[1]) && visit.scanned <= 64);
     } else {
@@ -200,9 +201,11 @@ static bool is_known(struct edge_memo *m, uint8_t key, enum proto_place place, c
     static const struct edge_scan_query query = {.kinds = EDGE_SCAN_BIT(EDGE_SCAN_EMAIL)};
     struct edge_memo_visit v;
     struct edge_scan_findings found;
-    edge_memo_begin(&v, m, &(struct proto_hash){{0}}, &(struct proto_hash){{key}}, SIZE_MAX);
+    const struct proto_hash policy = {{0}}, cred = {{key}};
+    assert_true(edge_memo_begin(&v, m, &policy, &cred, SIZE_MAX));
     assert_int_equal(edge_memo_scan(&v, scanner, place, &query, S(text), &found), 0);
     assert_int_equal(found.count, addresses);
+    edge_memo_end(&v);
     return v.remembered > 0;
 }
 

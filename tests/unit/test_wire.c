@@ -324,8 +324,8 @@ static void F59_merkle_root_is_rfc6962(void **state)
     }
 }
 
-/* Every way that this processor can go, against Nettle. Lengths cross each border of the padding. */
-static void F59_many_hashes_at_once_are_those_of_nettle(void **state)
+/* Every way that this processor can go, against OpenSSL. Lengths cross each border of the padding. */
+static void F59_many_hashes_at_once_are_those_of_openssl(void **state)
 {
     enum { LONGEST = 600 };
     char text[2 * LONGEST];
@@ -574,7 +574,7 @@ int main(void)
         cmocka_unit_test(F44_batches_hold_their_commands),
         cmocka_unit_test(F51_results_and_frames_round_trip),
         cmocka_unit_test(F59_merkle_root_is_rfc6962),
-        cmocka_unit_test(F59_many_hashes_at_once_are_those_of_nettle),
+        cmocka_unit_test(F59_many_hashes_at_once_are_those_of_openssl),
         cmocka_unit_test(F56_key_text_has_a_loggable_part),
         cmocka_unit_test(F6_queries_and_answers_round_trip),
         cmocka_unit_test(F6_a_message_ends_with_the_last_level_that_it_uses),

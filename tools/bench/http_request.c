@@ -2,6 +2,7 @@
  * The request that all connections send: its address, its head and its body.
  */
 #include "proto/base/typed.h"
+#include "proto/base/url.h"
 #include "tools/bench/http.h"
 
 #include <stdio.h>
@@ -14,26 +15,15 @@ enum { BODY_MAX = 16 * 1024 * 1024, KEY_MAX = 256 };
 /* http[s]://HOST[:PORT][/PATH] */
 static int split_url(struct http_load *l)
 {
-    const char *s = l->o->url;
-    if (strncmp(s, "http://", 7) == 0) {
-        s += 7;
-    } else if (strncmp(s, "https://", 8) == 0) {
-        l->tls = true;
-        s += 8;
-    } else {
+    struct base_url url;
+    if (!base_url_is_http(l->o->url))
         return crew_fail("--url", "expected http://HOST:PORT or https://HOST:PORT");
-    }
-    size_t n = strcspn(s, "/");
-    const char *path = s[n] && s[n + 1] ? s + n : "/v1/chat/completions";
-    size_t host_n = s[0] == '[' ? strcspn(s, "]") + 1 : strcspn(s, ":/");
-    bool port = s[host_n] == ':';
-    if (host_n == 0 || host_n > n || n - host_n > 6 || host_n >= sizeof l->host ||
-        strlen(path) >= sizeof l->path)
+    if (!base_url_parse(&url, l->o->url) || url.has_login || strlen(url.path) >= sizeof l->path)
         return crew_fail("--url", "cannot be read");
-    bool v6 = s[0] == '[';
-    (void)snprintf(l->host, sizeof l->host, "%.*s", (int)(host_n - (v6 ? 2 : 0)), s + (v6 ? 1 : 0));
-    (void)snprintf(l->port, sizeof l->port, "%.*s", port ? (int)(n - host_n - 1) : 3,
-                   port ? s + host_n + 1 : (l->tls ? "443" : "80"));
+    const char *path = strlen(url.path) > 1 ? url.path : "/v1/chat/completions";
+    l->tls = base_url_is_https(url.text);
+    (void)snprintf(l->host, sizeof l->host, "%s", url.host);
+    (void)snprintf(l->port, sizeof l->port, "%u", url.port);
     (void)snprintf(l->path, sizeof l->path, "%s", path);
     return 0;
 }

@@ -6,6 +6,7 @@
 
 #include "proto/vault.h"
 #include "tools/certs/store.h"
+#include "tools/ctl/host/reach.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -135,16 +136,6 @@ static int data_folder(struct ctl *c, const struct init_plan *p)
     return CTL_OK;
 }
 
-/* Whether clients on this machine alone know the host by that name. */
-static bool is_local(const char *host)
-{
-    static const char *const names[] = {"127.0.0.1", "::1", "localhost", "0.0.0.0", "::"};
-    for (unsigned i = 0; i < sizeof names / sizeof *names; i++)
-        if (strcmp(host, names[i]) == 0)
-            return true;
-    return false;
-}
-
 static int write_certs(struct ctl *c, const struct args *a, struct written *w)
 {
     static struct certs_files files;
@@ -158,7 +149,7 @@ static int write_certs(struct ctl *c, const struct args *a, struct written *w)
         return ctl_fail(c, CTL_USAGE, "usage", "--web-hosts: too many");
     for (int i = 0; i < n; i++)
         hosts[options.n_hosts++] = items[i];
-    if (!is_local(w->plan->edge_host))
+    if (!reach_is_localhost(w->plan->edge_host) && !reach_is_any(w->plan->edge_host))
         hosts[options.n_hosts++] = w->plan->edge_host;
     if (snprintf(dir, sizeof dir, "%s/certs", w->plan->out) >= (int)sizeof dir)
         return ctl_fail(c, CTL_USAGE, "usage", "--out: the path is too long");

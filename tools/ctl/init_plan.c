@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * From the command line of `holdfastctl init` to the plan of a cluster: hosts, ports, provider.
  */
+#include "proto/base/url.h"
 #include "proto/provider/sections.h"
 #include "tools/ctl/init.h"
 
@@ -210,8 +211,7 @@ static int plan_provider(struct ctl *c, const struct args *a, struct init_plan *
         rv = check_value(c, "provider-url", p->provider_url);
     if (rv == CTL_OK)
         rv = check_value(c, "provider-key-env", p->provider_key_env);
-    if (rv == CTL_OK && strncmp(p->provider_url, "http://", 7) != 0 &&
-        strncmp(p->provider_url, "https://", 8) != 0)
+    if (rv == CTL_OK && !base_url_is_http(p->provider_url))
         rv = ctl_fail(c, CTL_USAGE, "usage", "--provider-url: http:// or https://, not '%s'",
                       p->provider_url);
     return rv == CTL_OK ? check_section(c, p) : rv;

@@ -275,9 +275,8 @@ static int follow(struct remote *r, const struct admin_operation *op, yyjson_mut
 /* End it with close_remote, also after a failure. */
 static int open_remote(struct remote *r, const char *path)
 {
-    const char *missing = request_open(&r->request);
-    if (missing)
-        return ctl_fail(r->c, CTL_USAGE, "config", "--url needs libcurl: %s", missing);
+    if (!request_open(&r->request))
+        return ctl_fail(r->c, CTL_USAGE, "config", "no memory");
     if (r->exports && !r->fits_document)
         r->request.output = stdout;
     r->request.response.limit = r->fits_document ? UINT32_MAX : ANSWER_MAX;

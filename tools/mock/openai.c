@@ -6,6 +6,7 @@
 #include "proto/text.h"
 #include "tools/mock/mock.h"
 
+#include <sodium/utils.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -89,25 +90,18 @@ static int shape_choices(struct base_buf *out, const struct mock_answer *answer)
  */
 static int add_embedding(struct base_buf *out, const struct mock_ask *ask, uint32_t index)
 {
-    static const char DIGITS[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     float vector[EMBEDDING_DIMENSIONS];
-    unsigned char bytes[sizeof vector + 3] = {0};
+    char text[sodium_base64_ENCODED_LEN(sizeof vector, sodium_base64_VARIANT_ORIGINAL)];
     int rv = mock_printf(out, "%s{\"object\":\"embedding\",\"index\":%u,\"embedding\":%s",
                          index ? "," : "", index, ask->base64 ? "\"" : "[");
     for (unsigned i = 0; i < EMBEDDING_DIMENSIONS; i++)
         vector[i] = (float)((index * 7 + i * 3) % 16) / 16.0F - 0.5F;
     for (unsigned i = 0; rv == 0 && !ask->base64 && i < EMBEDDING_DIMENSIONS; i++)
         rv = mock_printf(out, "%s%.4f", i ? "," : "", (double)vector[i]);
-    memcpy(bytes, vector, sizeof vector);
-    for (size_t i = 0; rv == 0 && ask->base64 && i < sizeof vector; i += 3) {
-        unsigned v = (unsigned)bytes[i] << 16 | (unsigned)bytes[i + 1] << 8 | bytes[i + 2];
-        char four[4] = {DIGITS[v >> 18], DIGITS[v >> 12 & 63], DIGITS[v >> 6 & 63], DIGITS[v & 63]};
-        size_t left = sizeof vector - i;
-        if (left < 3)
-            four[3] = '=';
-        if (left < 2)
-            four[2] = '=';
-        rv = base_buf_add(out, four, sizeof four);
+    if (rv == 0 && ask->base64) {
+        sodium_bin2base64(text, sizeof text, (const unsigned char *)vector, sizeof vector,
+                          sodium_base64_VARIANT_ORIGINAL);
+        rv = base_buf_add(out, text, strlen(text));
     }
     return rv ? rv : mock_printf(out, ask->base64 ? "\"}" : "]}");
 }

@@ -8,9 +8,9 @@
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/http/request.h"
+#include "proto/text.h"
 #include "proto/text/printed.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -57,10 +57,8 @@ static const char *decode(const char *p, const char *ends, char out[MOCK_NAME_MA
         char c = *p;
         if (c == '+')
             c = ' ';
-        if (*p == '%' && isxdigit((unsigned char)p[1]) && isxdigit((unsigned char)p[2])) {
-            c = (char)strtol((char[]){p[1], p[2], '\0'}, NULL, 16);
+        if (*p == '%' && p[1] && proto_hex_parse((struct proto_str){p + 1, 2}, (uint8_t *)&c, 1))
             p += 2;
-        }
         if (n + 1 < MOCK_NAME_MAX)
             out[n++] = c;
     }

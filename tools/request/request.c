@@ -16,19 +16,17 @@
 
 _Static_assert(REQUEST_WHY_MAX >= CURL_ERROR_SIZE, "libcurl writes its error there");
 
-const char *request_open(struct request *r)
+bool request_open(struct request *r)
 {
     r->easy = curl_easy_init();
     r->url = curl_url();
-    return r->easy && r->url ? NULL : "no memory";
+    return r->easy && r->url;
 }
 
 void request_close(struct request *r)
 {
-    if (r->easy)
-        curl_easy_cleanup(r->easy);
-    if (r->url)
-        curl_url_cleanup(r->url);
+    curl_easy_cleanup(r->easy);
+    curl_url_cleanup(r->url);
     if (r->outbound)
         explicit_bzero(r->outbound, sizeof *r->outbound);
     free(r->outbound);
@@ -36,15 +34,6 @@ void request_close(struct request *r)
 }
 
 /* ---- the URL ---- */
-
-static bool has_part(const struct request *r, CURLUPart part, const char *expected)
-{
-    char *text = NULL;
-    const bool has =
-        curl_url_get(r->url, part, &text, 0) == CURLUE_OK && strcmp(text, expected) == 0;
-    curl_free(text);
-    return has;
-}
 
 bool request_set_url(struct request *r, const char *url)
 {
@@ -56,11 +45,10 @@ bool request_set_url(struct request *r, const char *url)
         return false;
     }
     curl_easy_setopt(r->easy, CURLOPT_CURLU, r->url);
-    if (has_part(r, CURLUPART_SCHEME, "http"))
-        r->is_loopback = has_part(r, CURLUPART_HOST, "127.0.0.1") ||
-                         has_part(r, CURLUPART_HOST, "[::1]") ||
-                         has_part(r, CURLUPART_HOST, "localhost");
-    return r->is_loopback || has_part(r, CURLUPART_SCHEME, "https");
+    struct base_url parsed;
+    (void)base_url_parse(&parsed, url);
+    r->is_loopback = strcmp(parsed.scheme, "http") == 0 && base_url_is_loopback(&parsed);
+    return r->is_loopback || strcmp(parsed.scheme, "https") == 0;
 }
 
 void request_set_path(struct request *r, const char *path)
@@ -108,7 +96,7 @@ void request_set_cookie(struct request *r, const char *cookie)
     curl_easy_setopt(r->easy, CURLOPT_COOKIE, cookie);
 }
 
-/* libcurl reads the file itself if it takes no text, as with GnuTLS, and says if it cannot. */
+/* If we cannot read the file, libcurl gets its name, and reports the cause. */
 void request_trust(struct request *r, const char *file, enum request_cas how)
 {
     char why[BASE_TYPED_WHY], *pem = NULL;
@@ -116,7 +104,9 @@ void request_trust(struct request *r, const char *file, enum request_cas how)
     if (how != REQUEST_CAS_VERBATIM)
         pem = pem_text_read(file, PEM_BUNDLE_BYTES_MAX, why);
     struct curl_blob blob = {pem, pem ? strlen(pem) : 0, CURL_BLOB_COPY};
-    if (!pem || curl_easy_setopt(r->easy, CURLOPT_CAINFO_BLOB, &blob) != CURLE_OK)
+    if (pem)
+        curl_easy_setopt(r->easy, CURLOPT_CAINFO_BLOB, &blob);
+    else
         curl_easy_setopt(r->easy, CURLOPT_CAINFO, file);
     if (how == REQUEST_CAS_ONLY)
         curl_easy_setopt(r->easy, CURLOPT_CAPATH, NULL);
@@ -127,7 +117,7 @@ const char *request_system_cas(void)
 {
     struct request r = {0};
     const char *path = NULL; /* It is compiled into libcurl, so it outlives the handle. */
-    if (request_open(&r) == NULL)
+    if (request_open(&r))
         curl_easy_getinfo(r.easy, CURLINFO_CAINFO, &path);
     request_close(&r);
     return path;

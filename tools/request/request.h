@@ -66,8 +66,8 @@ enum request_cas {
     REQUEST_CAS_VERBATIM, /* Like USUAL, but libcurl reads the file, which must be plain PEM. */
 };
 
-/* Returns NULL, or why libcurl cannot be used. request_close is safe in both cases. */
-const char *request_open(struct request *r);
+/* Returns false if memory runs out. request_close is safe in both cases. */
+bool request_open(struct request *r);
 void request_close(struct request *r);
 
 /* Returns whether the URL is safe for secrets: HTTPS, or HTTP to loopback. */

@@ -4,6 +4,7 @@
  */
 #include "tools/run/run.h"
 
+#include "proto/base/url.h"
 #include "proto/text/str.h"
 
 #include <err.h>
@@ -29,7 +30,7 @@ static void remove_suffix(char *text, const char *suffix)
 bool run_address_set(struct run *r, const char *text)
 {
     const struct proto_str url = proto_str_of(text);
-    if (!proto_str_starts_with(url, "http://") && !proto_str_starts_with(url, "https://"))
+    if (!base_url_is_http(text))
         return false;
     if (url.n >= sizeof r->url)
         return false;

@@ -46,15 +46,15 @@ struct run_response run_send(const struct run *r, const struct run_request *requ
     struct request http = {
         .connect_ms = CONNECT_MS, .total_ms = REQUEST_MS, .response.limit = RESPONSE_MAX};
     struct run_response out = {.outcome = REQUEST_FAILED};
-    const char *not_loaded = request_open(&http);
-    if (not_loaded == NULL)
+    const bool is_open = request_open(&http);
+    if (is_open)
         out.outcome = perform(&http, r, request);
     if (out.outcome == REQUEST_BAD_CA_FILE) /* Other CAs are the remedy for both. */
         out.outcome = REQUEST_UNTRUSTED;
     if (out.outcome == REQUEST_ANSWERED)
         read_response(&http, &out);
     else
-        (void)snprintf(out.why, sizeof out.why, "%s", not_loaded ? not_loaded : http.why);
+        (void)snprintf(out.why, sizeof out.why, "%s", is_open ? http.why : "no memory");
     request_close(&http);
     return out;
 }

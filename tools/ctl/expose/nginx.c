@@ -73,15 +73,12 @@ static struct disk_path file_of(const char *given, const char *host, const char 
 
 static void begin_server(FILE *f, const struct expose *e, const char *url)
 {
-    char host[REACH_HOST_MAX];
-    const struct disk_path origin = origin_of(url);
-    const char *port = strrchr(origin.text, ':') + 1;
-    if (strpbrk(port, "/]"))
-        port = "443";
-    (void)reach_host_of(url, host);
+    struct base_url parsed;
+    (void)base_url_parse(&parsed, url);
+    const char *host = parsed.host;
     disk_print(f,
                "\nserver {\n"
-               "    listen %s%s ssl http2;\n"
+               "    listen %s%u ssl http2;\n"
                "    server_name %s;\n"
                "    ssl_certificate \"%s\";\n"
                "    ssl_certificate_key \"%s\";\n"
@@ -89,7 +86,7 @@ static void begin_server(FILE *f, const struct expose *e, const char *url)
                "    ssl_ciphers ECDHE+AESGCM;\n"
                "    ssl_conf_command Ciphersuites TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384;\n"
                "    ssl_ecdh_curve prime256v1:secp384r1;\n",
-               strchr(host, ':') ? "[::]:" : "", port, host,
+               strchr(host, ':') ? "[::]:" : "", parsed.port, host,
                file_of(args_text(e->a, "cert"), host, "fullchain.pem").text,
                file_of(args_text(e->a, "key"), host, "privkey.pem").text);
 }

@@ -61,7 +61,7 @@ static const char *usual_listen(const struct expose *e)
         return "0.0.0.0";
     if (e->mode != EXPOSE_TLS)
         return "127.0.0.1";
-    if (!reach_is_loopback(e->before.api.listen))
+    if (!reach_is_localhost(e->before.api.listen))
         return e->before.api.listen;
     const char *host = args_text(e->a, "host");
     if (!reach_is_ip(host))
@@ -149,25 +149,20 @@ static int plan_tls(struct expose *e)
 
 static int read_url(struct expose *e, const char *flag, struct disk_path *out)
 {
-    char host[REACH_HOST_MAX];
-    uint16_t port = HTTPS_PORT;
-    const char *url = args_text(e->a, flag), *rest = base_url_path(url);
-    const struct disk_path origin = disk_format("%.*s", (int)(rest - url), url);
-    const bool has_host = base_starts_with(url, HTTPS) && reach_host_of(origin.text, host);
-    const bool is_bare = has_host && strcmp(origin.text, origin_of(host, port).text) == 0;
-    const bool has_port = has_host && !is_bare &&
-                          base_address_split(origin.text + strlen(HTTPS), host, sizeof host, &port);
-    if (!(is_bare || has_port) || port == 0 || !reach_is_host(host) || reach_is_any(host))
+    struct base_url url;
+    const char *text = args_text(e->a, flag);
+    if (!base_url_is_https(text) || !base_url_parse(&url, text) || url.has_login || url.port == 0 ||
+        !reach_is_host(url.host) || reach_is_any(url.host))
         return refuse(e, "--%s: expected https://HOST[:PORT][/PATH], with the host in lower case",
                       flag);
-    struct disk_path path = disk_format("%s", rest);
+    struct disk_path path = disk_format("%s", url.path);
     const size_t n = strlen(path.text);
     if (n > 0 && path.text[n - 1] == '/')
         path.text[n - 1] = '\0';
     if (!base_url_is_prefix(path.text))
         return refuse(e, "--%s: the path may have at most %d letters, digits, and - _ . /", flag,
                       BASE_URL_PREFIX_MAX);
-    *out = disk_format("%s%s", origin_of(host, port).text, path.text);
+    *out = disk_format("%s%s", origin_of(url.host, url.port).text, path.text);
     return CTL_OK;
 }
 
@@ -183,7 +178,7 @@ static int plan_proxy(struct expose *e)
         return refuse(e, "--api-url must differ from --proxy, by its host, port or path");
     if (strcmp(strrchr(e->api_url.text, '/'), "/v1") == 0)
         return refuse(e, "--api-url: leave out /v1, which clients add");
-    if (!e->trusted_proxies && !reach_is_loopback(e->listen))
+    if (!e->trusted_proxies && !reach_is_localhost(e->listen))
         return refuse(e, "the edge will listen on %s, so name the proxy with --trusted-proxies",
                       e->listen);
     if (!e->trusted_proxies)

@@ -32,7 +32,7 @@ static bool has_taken_address(const struct edge_folder *f)
         return false;
     if (f->same_machine || !base_address_split(address, host, sizeof host, &port))
         return true;
-    return !reach_is_loopback(host) && !reach_is_any(host);
+    return !reach_is_localhost(host) && !reach_is_any(host);
 }
 
 static void leave_out(struct ctl *c, const struct edge_folder *f, struct ini *ini)

@@ -15,7 +15,7 @@
 
 enum { CONNECT_S = 2, GET_MS = 5000, RESPONSE_MAX = DISK_FILE_MAX + (16 << 10) };
 
-bool reach_is_loopback(const char *host)
+bool reach_is_localhost(const char *host)
 {
     return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "::1") == 0 ||
            strcmp(host, "localhost") == 0;
@@ -161,7 +161,7 @@ char *reach_get(struct reach_get get, char why[REACH_WHY_MAX])
                         .is_unverified = get.own,
                         .response.limit = RESPONSE_MAX};
     char *text = NULL;
-    const char *error = request_open(&r);
+    const char *error = request_open(&r) ? NULL : "no memory";
     if (!error && send_get(&r, &get, why)) {
         text = strndup(r.response.base ? r.response.base : "", r.response.end);
         if (!text)

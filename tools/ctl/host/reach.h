@@ -9,9 +9,10 @@
 
 enum { REACH_HOST_MAX = 254, REACH_WHY_MAX = 256 };
 
-/* Returns whether the host is 127.0.0.1, ::1 or localhost. By default, an edge serves the dashboard
- * without TLS only if it listens on one of these addresses. */
-bool reach_is_loopback(const char *host);
+/* Returns whether the host is one of the names that every web certificate has: 127.0.0.1, ::1 or
+ * localhost. A listener on any other address counts as opened, and gets TLS and that name in its
+ * certificate. Whether a secret may travel without TLS is for base_is_loopback to say. */
+bool reach_is_localhost(const char *host);
 /* Returns whether the host is the wildcard address 0.0.0.0 or ::. */
 bool reach_is_any(const char *host);
 /* Returns whether a listener on :: gets both IPv6 and IPv4 on this machine. */

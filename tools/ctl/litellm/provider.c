@@ -4,6 +4,7 @@
  */
 #include "tools/ctl/litellm/config.h"
 
+#include "proto/base/url.h"
 #include "proto/bedrock_models.h"
 #include "proto/hash.h"
 #include "proto/provider/preset.h"
@@ -196,7 +197,7 @@ static const char *take_base(struct draft *p, const char *otherwise, const char 
 {
     p->address = PRINT(p, "%.256s", find_base(p, otherwise)); /* longer than any that is accepted */
     char *url = (char *)PRINT(p, "%s", p->address);
-    char *host = strstr(url, "://"), *path = host ? host + 3 + strcspn(host + 3, "/") : url;
+    char *path = url + (base_url_path(url) - url);
     while (*path && !tree_matches(path, PRINT(p, "?(%s)*(/)", cut)))
         path++;
     *path = '\0';

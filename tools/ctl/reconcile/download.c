@@ -104,9 +104,8 @@ static int download_open(struct download *d, struct ctl *c, const struct account
                                        .total_ms = DOWNLOAD_MS,
                                        .is_download = true,
                                        .response.limit = BILL_FILE_MAX}};
-    const char *missing = request_open(&d->request);
-    if (missing)
-        return ctl_fail(c, CTL_USAGE, "config", "this needs libcurl: %s", missing);
+    if (!request_open(&d->request))
+        return ctl_fail(c, CTL_USAGE, "config", "no memory");
     return own_outbound_apply(c, &d->request);
 }
 

@@ -6,6 +6,7 @@
  * unapplied.c tells what to do. `provider add` takes [route *] from the local server on the same terms.
  */
 #include "proto/base/file.h"
+#include "proto/base/url.h"
 #include "proto/hash.h"
 #include "tools/ctl/host/ini.h"
 #include "tools/ctl/host/owner.h"
@@ -58,13 +59,13 @@ static int refuse_own_url(struct setup *s, const struct setup_stands *stands, en
 {
     const char *url = s->providers.one[id].url;
     const struct provider_facts *f = &provider_facts[id];
-    char host[REACH_HOST_MAX] = "", own_host[REACH_HOST_MAX] = "";
-    (void)reach_host_of(url, host);
-    (void)reach_host_of(stands->url.text, own_host);
-    const struct disk_path own_port = disk_format("%s/", strrchr(stands->own_url.text, ':'));
-    const bool is_here = reach_is_loopback(host) || strcmp(host, own_host) == 0;
+    struct base_url given, public, own;
+    (void)base_url_parse(&given, url);
+    (void)base_url_parse(&public, stands->url.text);
+    (void)base_url_parse(&own, stands->own_url.text);
+    const bool is_here = reach_is_localhost(given.host) || strcmp(given.host, public.host) == 0;
     const bool is_public = strstr(url, disk_format("%s/", stands->url.text).text) == url;
-    if (!is_public && (!is_here || !strstr(url, own_port.text)))
+    if (!is_public && (!is_here || given.port != own.port))
         return CTL_OK;
     return ctl_fail(s->c, CTL_USAGE, "usage",
                     "%s is Holdfast's own URL, not that of %s: unset $%s, or give another --%s",

@@ -74,7 +74,7 @@ static int read_listen(struct setup *s, uint16_t *port)
                           "--host: expected a DNS name or an address, without scheme and "
                           "port, not '%s'",
                           name);
-    if (s->n_hosts > 0 && reach_is_loopback(s->listen))
+    if (s->n_hosts > 0 && reach_is_localhost(s->listen))
         return refuse(s->c, "--host needs --listen: no other machine can reach %s", s->listen);
     s->forwarded = container && s->n_hosts == 0;
     if (reach_is_any(s->listen))

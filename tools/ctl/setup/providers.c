@@ -9,7 +9,6 @@
 #include "tools/ctl/host/reach.h"
 #include "tools/ctl/setup/prose.h"
 
-#include <arpa/inet.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -72,7 +71,8 @@ static int take_key(struct ctl *c, const char *text, void *ctx)
 static int take_url(struct ctl *c, const char *text, void *ctx)
 {
     struct provider *p = ctx;
-    char url[PROVIDER_URL_MAX], host[REACH_HOST_MAX];
+    char url[PROVIDER_URL_MAX];
+    struct base_url parsed;
     size_t n = strlen(text);
     base_typed_trim(&text, &n);
     while (n > 0 && text[n - 1] == '/')
@@ -80,25 +80,20 @@ static int take_url(struct ctl *c, const char *text, void *ctx)
     if (n + 3 >= sizeof url)
         return refuse(c, "a URL has at most %zu characters", sizeof url - 4);
     (void)snprintf(url, sizeof url, "%.*s", (int)n, text);
-    if ((strncmp(url, "http://", 7) != 0 && strncmp(url, "https://", 8) != 0) ||
-        !reach_host_of(url, host))
+    if (!base_url_is_http(url))
         return refuse(c, "expected a URL with http:// or https://, such as %s",
                       p->id == PROVIDER_LOCAL ? "http://127.0.0.1:11434/v1"
                                               : provider_facts[p->id].preset->base_url);
     if (!is_visible_ascii(url) || strpbrk(url, ";#\"'\\?@"))
         return refuse(c, "a base URL has no blanks, quotes, ';', '#', '?' or '@'");
-    const char *authority = strstr(url, "://") + 3;
-    const char *after = authority + strlen(host) + (*authority == '[' ? 2 : 0);
-    char *path = NULL;
-    const long port = after < url + n && *after == ':' ? strtol(after + 1, &path, 10) : 1;
-    if (after > url + n || port < 1 || port > 65535 || (path && *path && *path != '/'))
+    if (!base_url_parse(&parsed, url) || parsed.port == 0)
         return refuse(c, "the host or the port of %s is not valid", url);
     if (fnmatch("*/@(completions|messages|responses|models)", url, FNM_EXTMATCH) == 0)
         return refuse(c, "expected the base URL, which ends before the name of an API: most end "
                          "with /v1");
     if (p->id == PROVIDER_ANTHROPIC && fnmatch("*/v1", url, 0) != 0)
         memcpy(url + n, "/v1", 4); /* as its SDKs do */
-    if (!strchr(authority, '/'))
+    if (*parsed.path == '\0')
         return refuse(c, "the URL is missing its path: most likely it is %s/v1", url);
     memcpy(p->url, url, sizeof url);
     return CTL_OK;
@@ -152,11 +147,9 @@ int providers_read_key(struct ctl *c, struct provider_key_source from, struct pr
 /* The edge would refuse it, too. */
 static int check_clear_text(struct ctl *c, const struct provider *p)
 {
-    char host[REACH_HOST_MAX];
-    struct in_addr v4;
-    if (!p->key[0] || strncmp(p->url, "https://", 8) == 0 || !reach_host_of(p->url, host) ||
-        reach_is_loopback(host) ||
-        (inet_pton(AF_INET, host, &v4) == 1 && ntohl(v4.s_addr) >> 24 == 127))
+    struct base_url url;
+    if (!p->key[0] || base_url_is_https(p->url) || !base_url_parse(&url, p->url) ||
+        base_url_is_loopback(&url))
         return CTL_OK;
     return refuse(c, "%s would get its key over the network in clear text: use https://", p->url);
 }

@@ -131,7 +131,7 @@ static inline bool setup_has_added(const struct setup *s)
 
 static inline bool setup_web_has_tls(const struct setup *s)
 {
-    return !reach_is_loopback(s->listen) && !s->forwarded;
+    return !reach_is_localhost(s->listen) && !s->forwarded;
 }
 
 /* ---- answers.c ---- */

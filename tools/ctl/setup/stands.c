@@ -16,7 +16,7 @@ static int read_urls(struct base_conf *conf, struct setup_stands *out, char *why
     const char *cert = base_conf_get(conf, "tls", "cert"), *web = base_conf_get(conf, "web", "url");
     const char *own = reach_local(host);
     const bool named =
-        !reach_is_loopback(host) && web && reach_host_of(web, known) && !reach_is_loopback(known);
+        !reach_is_localhost(host) && web && reach_host_of(web, known) && !reach_is_localhost(known);
     out->own_url = reach_address(cert ? "https://" : "http://", own, port);
     out->url = reach_address(cert ? "https://" : "http://", named ? known : own, port);
     out->own_ca = cert && strncmp(cert, "certs/edge-", 11) == 0;
