@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Every library Holdfast links, as one imported target each (hf::NAME). All come from Debian;
-# tools/setup installs them. Nothing is vendored.
+# tools/setup installs them. Nothing is vendored. libnng is in Nng.cmake.
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 
@@ -77,7 +77,6 @@ hf_library(utf8proc utf8proc.h utf8proc)
 hf_library(csv csv.h csv)
 hf_library(yaml yaml.h yaml)
 hf_library(sqlite sqlite3.h sqlite3)
-hf_library(nng nng/nng.h nng)
 
 # edge/dialect/lift.c writes the private fields str_pool and alc of yyjson's document, which any
 # release may change. So it is switched off for untested versions. Before you raise yyjson_untested,
@@ -107,4 +106,5 @@ target_link_libraries(hf::msgpack INTERFACE ${HF_msgpack_LIBRARY})
 list(APPEND HF_LINKED_IN ${HF_msgpack_INCLUDE}/msgpack.h ${HF_yyjson_INCLUDE}/yyjson.h) # inline code
 if(HOLDFAST_TESTS)
     hf_library(cmocka cmocka.h cmocka)
+    hf_library(stock_nng nng/nng.h nng) # with its own TLS, to prove that any NNG client works
 endif()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The target nng: libnng, compiled from Debian's source package, which tools/setup fetches. Debian's own
+# hf::nng: libnng, compiled from Debian's source package, which tools/setup fetches. Debian's own
 # builds do not fit: they load mbedTLS, and that of Debian 13 needs a newer glibc than the tar file
 # may. This one has no TLS engine of its own, is linked statically, and gets our sanitizers.
 set(HOLDFAST_NNG_SOURCE /usr/local/src/holdfast-nng CACHE PATH "The source tree of libnng")
@@ -40,3 +40,4 @@ target_compile_options(nng PRIVATE -w)
 foreach(call connect getaddrinfo getsockopt) # proto/net/nng_library.c says why
     target_compile_definitions(nng PRIVATE ${call}=net_nng_${call})
 endforeach()
+add_library(hf::nng ALIAS nng)

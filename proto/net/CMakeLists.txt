@@ -6,4 +6,4 @@ target_link_libraries(holdfast_net PUBLIC holdfast_proto hf::uv hf::bearssl Thre
 
 # The connections of the ledger client. They have a library of their own, so that nodes lack libnng.
 add_library(holdfast_net_nng STATIC nng_conn.c nng_engine.c nng_library.c nng_socket.c)
-target_link_libraries(holdfast_net_nng PUBLIC holdfast_net PRIVATE nng)
+target_link_libraries(holdfast_net_nng PUBLIC holdfast_net PRIVATE hf::nng)
