@@ -8,23 +8,15 @@ PROTO_DEFINE(peer_status)
 PROTO_DEFINE(fact)
 PROTO_DEFINE(node_status)
 
-static const struct {
-    bool retry;
-    const char *text;
-} statuses[PROTO_REPLY_STATUS_COUNT] = {
-#define X(number, name, retry, text) [number] = {retry, text},
+static const char *const status_texts[PROTO_REPLY_STATUS_COUNT] = {
+#define X(number, name, text) [number] = text,
     PROTO_REPLY_STATUSES(X)
 #undef X
 };
 
 const char *proto_reply_text(unsigned status)
 {
-    return status < PROTO_REPLY_STATUS_COUNT ? statuses[status].text : "?";
-}
-
-bool proto_reply_retry(unsigned status)
-{
-    return status < PROTO_REPLY_STATUS_COUNT && statuses[status].retry;
+    return status < PROTO_REPLY_STATUS_COUNT ? status_texts[status] : "?";
 }
 
 void proto_request_begin(struct proto_writer *w, const struct proto_request_head *h, uint32_t n)

@@ -32,24 +32,23 @@ enum proto_request_kind {
     PROTO_REQUEST_STATUS = 3
 };
 
-/* The status of a request as a whole. X(number, name, retry, text). retry: the same bytes may be
- * sent again, also to another node. That is safe, because the ledger executes a command id only
- * once. */
+/* The status of a request as a whole. X(number, name, text). After not_leader, busy, unknown and
+ * unavailable, the same bytes may be sent again, also to another node. That is safe, because the
+ * ledger executes a command id only once. */
 #define PROTO_REPLY_STATUSES(X)                                                                    \
-    X(0, done, 0, "done")                                                                          \
-    X(1, not_leader, 1, "this node does not lead")                                                 \
-    X(2, busy, 1, "the node's queues are full")                                                    \
-    X(3, unknown, 1, "the node lost leadership: the commands' outcome is unknown")                 \
-    X(4, bad_frame, 0, "the request cannot be decoded")                                            \
-    X(5, wrong_cluster, 0, "the request is for another cluster or group")                          \
-    X(6, unavailable, 1, "no quorum, or the node is starting or stopping")                         \
-    X(7, expired, 0, "the deadline passed before the commands were proposed")
+    X(0, done, "done")                                                                             \
+    X(1, not_leader, "this node does not lead")                                                    \
+    X(2, busy, "the node's queues are full")                                                       \
+    X(3, unknown, "the node lost leadership: the commands' outcome is unknown")                    \
+    X(4, bad_frame, "the request cannot be decoded")                                               \
+    X(5, wrong_cluster, "the request is for another cluster or group")                             \
+    X(6, unavailable, "no quorum, or the node is starting or stopping")                            \
+    X(7, expired, "the deadline passed before the commands were proposed")
 
-#define X(number, name, retry, text) PROTO_REPLY_##name = number,
+#define X(number, name, text) PROTO_REPLY_##name = number,
 enum proto_reply_status { PROTO_REPLY_STATUSES(X) PROTO_REPLY_STATUS_COUNT = 8 };
 #undef X
 const char *proto_reply_text(unsigned status);
-bool proto_reply_retry(unsigned status);
 
 /* stale: any node may answer the query, from the entries that it has applied. Otherwise the query
  * is linearizable. */

@@ -288,8 +288,6 @@ static void F51_results_and_frames_round_trip(void **state)
     struct proto_reader rd = proto_reader_over(b, w.n);
     uint32_t n;
     assert_true(proto_reply_open(&rd, &h2, &n) && n == 0 && h2.leader == 2);
-    assert_true(proto_reply_retry(PROTO_REPLY_unknown));
-    assert_false(proto_reply_retry(PROTO_REPLY_bad_frame));
 }
 
 /* By the recursive definition of RFC 6962, section 2.1. */
