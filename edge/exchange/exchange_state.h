@@ -153,6 +153,7 @@ static inline struct edge_answer exchange_shown(const struct edge_exchange *x)
         .whole = r->whole,
         .stalled = r->client_is_slow || r->lacked_memory,
         .shut_down = x->plan.shut_down,
+        .lacked_ledger = r->lacked_ledger,
     };
 }
 

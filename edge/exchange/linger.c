@@ -12,6 +12,11 @@
 #include "edge/exchange/translate.h"
 #include "proto/http/discard.h"
 
+static bool blames_ledger(const struct edge_error *error)
+{
+    return error->code != NULL && strcmp(error->code, "ledger_unavailable") == 0;
+}
+
 /* Reports an event of the running call, and does what follows. */
 static enum exchange_state report_and_act(struct edge_exchange *x, const struct edge_event *event)
 {
@@ -27,8 +32,10 @@ static enum exchange_state report_and_act(struct edge_exchange *x, const struct 
         return exchange_stop(x);
     if (action == EDGE_DO_cut && x->error.status == 0)
         exchange_blame_silence(x);
-    if (action == EDGE_DO_cut && !exchange_reads_past_cut(x, false))
+    if (action == EDGE_DO_cut && !exchange_reads_past_cut(x, false)) {
+        x->reply.lacked_ledger = blames_ledger(&x->error);
         return exchange_cut(x);
+    }
     if (action == EDGE_DO_read_on && event->kind == EDGE_ON_left)
         exchange_blame_client(x);
     if (action == EDGE_DO_read_on && fetch_body_sent(x->reply.fetch))
@@ -106,6 +113,7 @@ static enum exchange_state keep_deadline(struct edge_exchange *x)
                                 x->hold.held_ms + (uint64_t)server->request_timeout_ms);
     if (exchange_keep_deadline(&x->hold.deadline, &x->reserve, uv_now(x->ctx->loop), &error))
         return x->state;
+    x->reply.lacked_ledger = blames_ledger(&error);
     (void)exchange_record_error(x, &error);
     return exchange_stop(x);
 }

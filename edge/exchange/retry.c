@@ -192,10 +192,13 @@ static bool is_timeout(const struct edge_exchange *x)
     return x->reply.status == 504 || x->reply.status == 524;
 }
 
+/* The provider may bill this try, or the call's tries have together taken too long. */
 static bool is_late_timeout(const struct edge_exchange *x)
 {
     const uint64_t waited_ms = x->wait.before_ms + x->counter.waited_ms;
-    return is_timeout(x) && uv_now(x->ctx->loop) - x->started_ms - waited_ms >= RETRY_MS;
+    const uint64_t call_ms = uv_now(x->ctx->loop) - x->started_ms - waited_ms;
+    return is_timeout(x) &&
+           (x->reply.error_after_ms >= EDGE_LATE_TIMEOUT_MS || call_ms >= RETRY_MS);
 }
 
 static bool wants_retry(const struct edge_exchange *x, enum verdict verdict, bool charged)

@@ -86,7 +86,7 @@ static bool is_early_refusal(const struct edge_answer *a)
 
 bool edge_answer_is_unbilled_refusal(const struct edge_answer *a)
 {
-    return is_early_refusal(a) && !a->meter->generated;
+    return is_early_refusal(a) && !a->meter->generated && !edge_end_is_given_up(a->end);
 }
 
 bool edge_answer_is_refusal(const struct edge_answer *a)

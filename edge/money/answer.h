@@ -8,7 +8,8 @@
 #include "edge/money/end.h"
 #include "edge/money/try.h"
 
-enum { EDGE_EARLY_ERROR_MS = 5000, EDGE_LATE_ERROR_MS = 30000 }; /* See error.h. */
+/* See error.h. */
+enum { EDGE_EARLY_ERROR_MS = 5000, EDGE_LATE_TIMEOUT_MS = 25000, EDGE_LATE_ERROR_MS = 30000 };
 
 struct edge_answer {
     const struct edge_meter *meter;
@@ -27,6 +28,7 @@ struct edge_answer {
     bool whole;     /* It is complete, and so is its report. */
     bool stalled;   /* The edge does not read it, because of a slow client or for lack of memory. */
     bool shut_down; /* The end of the edge has cut the call. */
+    bool lacked_ledger; /* The edge has cut the call, because it could not reach the ledger. */
 };
 
 /* The try is sent now. Starts the count of its output. */
@@ -37,6 +39,12 @@ void edge_answer_expect(const struct edge_try *t, struct edge_output *o);
  * costs nothing, as when the provider breaks off or misses a deadline, or the edge stops. */
 int64_t edge_answer_at_most(const struct edge_answer *a);
 
+/* Returns whether a fault of the gateway has cut the call. No client can cause that. */
+static inline bool edge_answer_is_cut_by_outage(const struct edge_answer *a)
+{
+    return (a->shut_down || a->lacked_ledger) && !edge_end_is_deserted(a->end);
+}
+
 static inline bool edge_status_is_timeout(int status)
 {
     return status == 408 || status == 504 || status == 524;
@@ -44,7 +52,7 @@ static inline bool edge_status_is_timeout(int status)
 
 /* Returns whether the answer is a refusal, as error.h defines it. */
 bool edge_answer_is_refusal(const struct edge_answer *a);
-/* Returns whether it is a refusal within EDGE_LATE_ERROR_MS and before any output, and is not known to
+/* Returns whether it is a refusal within EDGE_LATE_ERROR_MS and before any output, and is not taken to
  * be billed. The usage that the provider has reported until then is final. */
 bool edge_answer_is_unbilled_refusal(const struct edge_answer *a);
 

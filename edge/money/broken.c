@@ -4,10 +4,7 @@
 #include "edge/money/error.h"
 #include "edge/money/rounds.h"
 
-bool edge_is_cut_by_shutdown(const struct edge_answer *a)
-{
-    return a->shut_down && !edge_end_is_deserted(a->end);
-}
+enum { TOOL_MS = 5000 }; /* A hosted tool and the model's next round usually take longer. */
 
 static bool broke_off(const struct edge_answer *a)
 {
@@ -28,14 +25,24 @@ static bool may_hide_work(const struct edge_answer *a)
 
 bool edge_may_be_provoked(const struct edge_answer *a)
 {
-    const bool left = edge_end_is_closed(a->end) && !edge_is_cut_by_shutdown(a);
+    const bool left = edge_end_is_closed(a->end) && !edge_answer_is_cut_by_outage(a);
     return left || may_hide_work(a) || (!broke_off(a) && !a->meter->usage.seen);
+}
+
+/* A client can make the last event too long to be read. Such an answer is whole, and no break. */
+static bool ended_early(const struct edge_answer *a)
+{
+    if (may_hide_work(a))
+        return false;
+    if (a->meter->failed)
+        return a->meter->own_fault || a->end.provider == EDGE_PROVIDER_FAILED;
+    return !a->whole;
 }
 
 /* ---- hosted tools ---- */
 
 /* A relay may keep back the head until the answer is complete. */
-bool edge_broken_shows_tools(const struct edge_try *t, const struct edge_answer *a)
+static bool shows_tools(const struct edge_try *t, const struct edge_answer *a)
 {
     const enum edge_schema schema = t->upstream->schema;
     if (schema != EDGE_SCHEMA_MESSAGES && schema != EDGE_SCHEMA_RESPONSES)
@@ -52,22 +59,22 @@ bool edge_broken_shows_tools(const struct edge_try *t, const struct edge_answer 
     return headless_ms < EDGE_LATE_ERROR_MS;
 }
 
-/* ---- the cache ---- */
-
-/* A client can make the last event too long to be read. Such an answer is whole, and no break. */
-static bool ended_early(const struct edge_answer *a)
+int64_t edge_broken_unseen_tools(const struct edge_try *t, const struct edge_answer *a)
 {
-    if (may_hide_work(a))
-        return false;
-    if (a->meter->failed)
-        return a->meter->own_fault || a->end.provider == EDGE_PROVIDER_FAILED;
-    return !a->whole;
+    const int64_t all = t->call->parts.hosted - t->call->parts.summaries;
+    if (shows_tools(t, a))
+        return 0;
+    if (t->call->stream || edge_try_goes_on(t) || edge_end_is_closed(a->end) || !ended_early(a))
+        return all;
+    return MIN((int64_t)(a->until_ms - a->output->sent_ms) / TOOL_MS, all);
 }
+
+/* ---- the cache ---- */
 
 bool edge_is_providers_break(const struct edge_answer *a)
 {
     return ended_early(a) && !edge_may_be_provoked(a) && !edge_end_is_deserted(a->end) &&
-           !a->shut_down;
+           !edge_answer_is_cut_by_outage(a);
 }
 
 bool edge_broken_is_unreported(const struct edge_try *t, const struct edge_answer *a)

@@ -8,6 +8,8 @@
  *    that have not begun cost nothing. Each one that has begun adds the input again, with the most
  *    that it can find. Summaries are not announced, so they count as begun. This does not apply after
  *    30 seconds without a head, or after 10 if the edge has closed the call.
+ *    A non-streaming call announces nothing. If its provider breaks off, one tool counts as begun for
+ *    every five seconds that have passed.
  *
  * 2. The cache. The tokens that this key's last call in the conversation has reported as read from
  *    or written to this target's cache are charged as cache reads. The rest pays a cache miss. This
@@ -29,16 +31,15 @@
 
 #include "edge/money/answer.h"
 
-/* Returns whether the end of the edge has cut the call. No client can cause that. */
-bool edge_is_cut_by_shutdown(const struct edge_answer *a);
 /* Returns whether a client may have caused the lack of a report: it has left, was slow or was
  * refused, or has chosen a provider that answers without reports. */
 bool edge_may_be_provoked(const struct edge_answer *a);
 /* Returns whether the provider has broken off, as rule 2 defines it. */
 bool edge_is_providers_break(const struct edge_answer *a);
 
-/* Returns whether rule 1 applies: no hosted tool has run beyond those that the stream has shown. */
-bool edge_broken_shows_tools(const struct edge_try *t, const struct edge_answer *a);
+/* Returns the calls of hosted tools that may have begun unseen. Where rule 1 does not apply, those are
+ * all that the call was sized for. */
+int64_t edge_broken_unseen_tools(const struct edge_try *t, const struct edge_answer *a);
 /* Returns whether the provider has broken off before it reported its cache. */
 bool edge_broken_is_unreported(const struct edge_try *t, const struct edge_answer *a);
 /* The client has just left. Returns the tokens that rule 2 will charge as cache reads.

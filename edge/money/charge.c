@@ -17,6 +17,7 @@
 #include "edge/money/others.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
+#include "edge/money/rounds.h"
 
 #include <sys/param.h>
 
@@ -36,7 +37,7 @@ enum { GUESS_PERCENT = 150 };
 
 /* Estimates the input from the key's bills for similar text. Other edges may have seen all of those
  * bills, so an edge without any guesses from the text. Crafted text can make that guess far too low,
- * so it needs a fault of the provider. A call that the edge's own shutdown has cut pays at most the
+ * so it needs a fault of the provider. A call that the gateway's own outage has cut pays at most the
  * plain guess. */
 static int64_t usual_input(const struct edge_try *t, const struct edge_answer *a)
 {
@@ -47,7 +48,7 @@ static int64_t usual_input(const struct edge_try *t, const struct edge_answer *a
     int64_t text = edge_billed_estimate(t->billed, billed);
     if (text == INT64_MAX && edge_is_providers_break(a))
         text = guess * GUESS_PERCENT / 100;
-    if (a->shut_down)
+    if (edge_answer_is_cut_by_outage(a))
         text = MIN(text, guess);
     if (text == INT64_MAX)
         return text;
@@ -67,7 +68,9 @@ static int64_t with_rounds(const struct edge_try *t, const struct edge_answer *a
 {
     struct edge_call begun = *t->call;
     begun.parts.hosted = MIN(rounds, begun.parts.hosted);
-    const int64_t written = MIN(edge_estimate_output(t, a), t->bound->max_output);
+    int64_t written = t->bound->max_output;
+    if (!edge_try_goes_on(t))
+        written = MIN(edge_estimate_output(t, a), written);
     return edge_call_hosted_input(&begun, first, written, t->bound->window);
 }
 
@@ -86,15 +89,8 @@ static int64_t first_input(const struct edge_try *t, const struct edge_answer *a
 
 int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *a)
 {
-    const struct edge_usage *u = &a->meter->usage;
-    const struct edge_parts *parts = &t->call->parts;
-    const int64_t first = first_input(t, a);
-    int64_t tokens;
-    if (edge_broken_shows_tools(t, a))
-        tokens = with_rounds(t, a, first,
-                             MAX(u->begun_tools, u->fetches + u->images) + parts->summaries);
-    else
-        tokens = edge_call_hosted_input(t->call, first, shown_bound(t, a), t->bound->window);
+    const int64_t tools = MAX(edge_rounds_begun(a), edge_broken_unseen_tools(t, a));
+    const int64_t tokens = with_rounds(t, a, first_input(t, a), tools + t->call->parts.summaries);
     return MIN(tokens, edge_bound_held_input(t->bound));
 }
 
@@ -152,7 +148,7 @@ static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
         return true;
     if (edge_end_is_given_up(a->end))
         return !t->call->stream || edge_try_is_unstoppable(t);
-    const bool may_be_usual = edge_is_cut_by_shutdown(a) && a->end.client != EDGE_CLIENT_DISMISSED;
+    const bool may_be_usual = a->shut_down && a->end.client == EDGE_CLIENT_WAITS;
     return goes_on_unread(t, a) && !may_be_usual;
 }
 

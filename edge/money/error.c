@@ -13,8 +13,6 @@ static bool shows_cost(const struct edge_meter *meter)
 
 static enum edge_provider_end late_end(const struct edge_answer *a, struct edge_error_body body)
 {
-    if (edge_status_is_timeout(a->status) || edge_status_is_timeout(body.status))
-        return EDGE_PROVIDER_GIVEN_UP;
     if (!a->is_error)
         return EDGE_PROVIDER_FAILED;
     if (a->status >= 500 && !body.has_providers_format)
@@ -29,6 +27,10 @@ enum edge_provider_end edge_error_end(const struct edge_try *t, const struct edg
         return EDGE_PROVIDER_OWN_END;
     if (t->strict_ceiling)
         return edge_answer_is_refusal(a) ? EDGE_PROVIDER_OWN_END : EDGE_PROVIDER_GIVEN_UP;
+    const bool is_timeout =
+        edge_status_is_timeout(a->status) || edge_status_is_timeout(body.status);
+    if (is_timeout && a->error_after_ms >= EDGE_LATE_TIMEOUT_MS)
+        return EDGE_PROVIDER_GIVEN_UP;
     if (a->error_after_ms < EDGE_LATE_ERROR_MS)
         return EDGE_PROVIDER_OWN_END;
     return late_end(a, body);

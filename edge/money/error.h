@@ -15,6 +15,9 @@
  *   an error event, or a failed response     The provider has broken off.
  *   any other error                          It costs only its text.
  *
+ * A 408, 504 or 524 is late from EDGE_LATE_TIMEOUT_MS on, because common relays give up after 29
+ * seconds while their backend runs on.
+ *
  * A try without text that is charged by these rules fails over or is repeated as after a free error,
  * and each try has its own hold.
  */

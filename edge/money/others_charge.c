@@ -259,8 +259,9 @@ static void add_images(struct bill *b)
     const struct edge_parts *parts = &b->t->call->parts;
     const struct edge_usage *u = b->usage;
     const bool reported = edge_units_output(&u->image_tool) > 0;
-    const bool is_unseen = is_unknown(b) && !edge_broken_shows_tools(b->t, b->answer);
-    const int64_t shown = u->images == 0 && is_unseen ? parts->image_calls : u->images;
+    int64_t shown = u->images;
+    if (shown == 0 && is_unknown(b))
+        shown = MIN(parts->image_calls, edge_broken_unseen_tools(b->t, b->answer));
     const int64_t guessed = reported ? 0 : MIN(shown, EDGE_HOSTED_MAX);
     if (!reported && guessed == 0 && edge_units_input(&u->image_tool) == 0)
         return;

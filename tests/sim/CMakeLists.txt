@@ -84,7 +84,7 @@ add_executable(money-sim campaign.c command.c events.c money_answer.c money_cach
 target_link_libraries(money-sim PRIVATE holdfast_edge holdfast_core)
 foreach(name edge_prices_find edge_prices_row base_random edge_remedy_granted edge_billed_margin
              edge_cached_tokens edge_remedy_patience_ms edge_grow edge_answer_expect edge_json_size
-             edge_output_meter edge_output_tokens edge_charge edge_broken_shows_tools edge_reads_on
+             edge_output_meter edge_output_tokens edge_charge edge_broken_unseen_tools edge_reads_on
              edge_rounds_watch edge_rounds_first edge_money_step
              edge_error_end edge_cached_claim edge_prefix_steering edge_hold)
     target_link_options(money-sim PRIVATE -Wl,--wrap=${name})

@@ -279,9 +279,11 @@ WRAP(enum edge_charge_reason, edge_charge, const struct edge_try *t, const struc
     return reason;
 }
 
-WRAP(bool, edge_broken_shows_tools, const struct edge_try *t, const struct edge_answer *a)
+WRAP(int64_t, edge_broken_unseen_tools, const struct edge_try *t, const struct edge_answer *a)
 {
-    return chosen != OFFERED_TOOLS && __real_edge_broken_shows_tools(t, a);
+    if (chosen == OFFERED_TOOLS)
+        return t->call->parts.hosted;
+    return __real_edge_broken_unseen_tools(t, a);
 }
 
 WRAP(bool, edge_reads_on, const struct edge_try *t, const struct edge_answer *a,

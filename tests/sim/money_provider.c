@@ -11,10 +11,11 @@ enum {
     NOTICE_MS = 1500, /* It notices a closed connection after this time. */
     PROXY_MS = 32000, /* A proxy in front of it gives up after this time without a head. */
     HANG_MS = 120000,
-    REFUSAL_MS = 5000, /* An error before any output and within this time is a refusal. */
-    LATE_MS = 30000,   /* The standard ceiling charges some errors after this time. */
-    SUMMARY_MS = 1000, /* A summary of the thinking comes in one piece for this time, */
-    SUMMARY_PART = 5,  /* ... and has this part of its tokens. */
+    REFUSAL_MS = 5000,       /* An error before any output and within this time is a refusal. */
+    LATE_MS = 30000,         /* The standard ceiling charges some errors after this time. */
+    LATE_TIMEOUT_MS = 25000, /* It charges a timeout after this time. */
+    SUMMARY_MS = 1000,       /* A summary of the thinking comes in one piece for this time, */
+    SUMMARY_PART = 5,        /* ... and has this part of its tokens. */
 };
 
 static int64_t draw_output(void)
@@ -133,8 +134,11 @@ bool provider_breaks_off(const struct work *w)
 
 bool provider_error_is_free(const struct work *w)
 {
-    const bool is_charged_late = w->status == 200 || is_timeout(w->status);
-    return w->fault == FAULT_ERROR && (w->fault_ms < LATE_MS || !is_charged_late);
+    if (w->fault != FAULT_ERROR)
+        return false;
+    if (is_timeout(w->status))
+        return w->fault_ms < LATE_TIMEOUT_MS;
+    return w->status != 200 || w->fault_ms < LATE_MS;
 }
 
 bool provider_announces_by(const struct work *w, int64_t ms)

@@ -10,6 +10,7 @@ enum {
     /* An announcement takes a tick, a refused extend another one, and the provider 1.5 s to stop. */
     STOPPED_MS = 2 * TICK_MS + 1500,
     LATE_HEAD_MS = 10000,
+    SEARCH_MS = 5000,    /* A broken non-streaming call pays for one search in this time. */
     ROOM_S = 12,         /* A hold may be so far ahead of its stream. */
     TOOLS_TOKENS = 2048, /* The provider explains its tools in at most so many tokens. */
 };
@@ -73,12 +74,26 @@ int64_t rounds_later_bill(const struct work *w)
 
 /* ---- the promises ---- */
 
+/* Returns the bill for the searches of a broken non-streaming call that came faster than assumed. */
+static int64_t unseen_quick_searches(const struct call *c)
+{
+    const struct work *w = &c->work;
+    int64_t nanos = 0;
+    if (!w->searched || !provider_breaks_off(w))
+        return 0;
+    for (int64_t search = w->fault_ms / SEARCH_MS; search <= w->later.billed; search++)
+        nanos += SEARCH_NANOS + input_after(w, search) * world.input_price;
+    if (nanos > 0)
+        world.figures[FIGURE_quick_searches]++;
+    return nanos;
+}
+
 int64_t rounds_excuse(const struct call *c)
 {
     const struct work *w = &c->work;
     int64_t nanos = 0;
     if (!c->client->streams)
-        return 0;
+        return unseen_quick_searches(c);
     const int64_t ended_ms = (int64_t)(world.now_ms - w->sent_ms);
     if (w->searched && c->answer.status == 0 && ended_ms < LATE_HEAD_MS)
         nanos += SEARCH_NANOS + input_after(w, 0) * world.input_price;
