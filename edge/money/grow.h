@@ -4,6 +4,10 @@
  * its whole output bound is held, no estimate cuts it. The hold also stays ahead of the stream's hosted
  * tools (rounds.h). If the ledger refuses that, the stream is cut at once.
  *
+ * What one stream holds in advance, another one may lack. So a step is five seconds of output. It is
+ * longer for a long stream, or while money is ample, which saves commands and lets the stream outlast
+ * a longer outage of the ledger. If the ledger lacks the money, the stream at once asks for half.
+ *
  * A stream at OpenRouter starts with its whole bound, because some hosts bill all of an answer. If
  * it names a host that cancels, its hold shrinks to a first piece, and grows like any other.
  */
@@ -27,6 +31,7 @@ struct edge_extension {
     bool under_way;
     bool failed;  /* It was not granted, */
     bool refused; /* ... and no later one will be. */
+    int64_t most_tokens; /* After a refusal for money, a step adds at most so many. 0: no limit. */
 };
 
 enum edge_growth {
@@ -63,8 +68,15 @@ struct edge_step {
 };
 /* Returns the step to so many tokens of output and calls of hosted tools. */
 struct edge_step edge_grow_step(const struct edge_bound *b, int64_t tokens, int64_t tools);
-/* Returns the step to the calls that the hold lacks, or else to another piece of output. */
-struct edge_step edge_grow_next(const struct edge_bound *b);
+/* Returns the step to the calls that the hold lacks, or else to more output. unspent_nanos is the
+ * money that the ledger has named with the grant, or 0 if nothing limits the call. */
+struct edge_step edge_grow_next(const struct edge_bound *b, const struct edge_answer *a,
+                                const struct edge_extension *last, int64_t unspent_nanos);
+/* The money has not bought the step `asked`. Halves the next one. Returns whether it is smaller. */
+bool edge_grow_ask_less(const struct edge_bound *b, const struct edge_answer *a,
+                        struct edge_step asked, struct edge_extension *last);
+/* The ledger has granted a step, so the next one may be twice as large. */
+void edge_grow_ask_more(const struct edge_bound *b, struct edge_extension *last);
 /* Lets a whole hold start small. `b` has the step at once, because a larger hold does no harm. */
 struct edge_step edge_grow_shrink(const struct edge_try *t, const struct edge_answer *a,
                                   struct edge_bound *b);

@@ -363,6 +363,14 @@ static bool has_read_enough(struct step *s, const struct edge_answer *a)
            !edge_reads_on(s->t, a, &s->m->reading);
 }
 
+static enum edge_money_state grow(struct step *s)
+{
+    const struct edge_held *held = &s->m->held;
+    const struct edge_step step =
+        edge_grow_next(&s->m->bound, s->facts->answer, &held->extension, held->grant.most_nanos);
+    return extend(s, step, EDGE_IS_running);
+}
+
 static enum edge_money_state on_tick(struct step *s)
 {
     struct edge_money *m = s->m;
@@ -381,22 +389,35 @@ static enum edge_money_state on_tick(struct step *s)
     if (edge_grow_fails(last, s->t->now_ms))
         count_late(s, a);
     if (growth == EDGE_GROW_EXTENDS)
-        return extend(s, edge_grow_next(&m->bound), EDGE_IS_running);
+        return grow(s);
     if (growth == EDGE_GROW_WAITS)
         return go_on(s);
     return act(s, EDGE_DO_cut, EDGE_IS_running);
 }
 
-/* Neither the next extend nor a count waits for a tick. A burst of output needs several steps, and
- * the next tick may already cut a fast stream. */
+static bool lacks_money_to_grow(const struct step *s)
+{
+    const struct proto_result *r = s->event->kind == EDGE_ON_extended ? s->event->extended : NULL;
+    return r != NULL && proto_code_http(r->code) == 402 && s->m->held.whole_nanos == 0;
+}
+
+/* Neither the next extend nor a count waits for a tick, because that may already cut a fast stream. */
 static enum edge_money_state on_grown(struct step *s)
 {
     const struct edge_bound *b = &s->m->bound;
     const struct edge_answer *a = s->facts->answer;
-    if (take_extension(s) && a != NULL && edge_grow_runs_out(b, a, EDGE_GROW_ASK_MS))
-        return extend(s, edge_grow_next(b), EDGE_IS_running);
-    if (a != NULL && s->m->held.extension.failed)
+    struct edge_held *held = &s->m->held;
+    bool asks_again = take_extension(s);
+    if (a == NULL)
+        return go_on(s);
+    if (asks_again)
+        edge_grow_ask_more(b, &held->extension);
+    else if (lacks_money_to_grow(s))
+        asks_again = edge_grow_ask_less(b, a, held->asked, &held->extension);
+    if (held->extension.failed)
         count_late(s, a);
+    if (asks_again && edge_grow_runs_out(b, a, EDGE_GROW_ASK_MS))
+        return grow(s);
     return go_on(s);
 }
 
