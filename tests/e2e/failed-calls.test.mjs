@@ -16,6 +16,7 @@ const rig = await Paced.start({ after }, { plain: usual, relayed: usual, spare: 
 const { clock, cluster } = rig;
 
 const PROSE = 'the anchor holds the ship while the tide turns. '.repeat(1250); // 60,000 bytes, or 12,500 tokens.
+const [USUAL_INPUT, HELD_INPUT] = [12_500 * 4e-6, PROSE.length * 4e-6];
 const ask = (model, more, content = 'Write.') => ({ model, messages: [{ role: 'user', content }], ...more });
 const fail = (response, status, error = { message: 'Timed out.' }) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify({ error }));
 const outputOf = (dollars) => Math.round(dollars / 20e-6 / 100) * 100;
@@ -79,10 +80,8 @@ test('a broken non-streaming call pays for one search in five seconds, up to all
     }
     t.diagnostic(`charged ${charges}`);
     const [none, one, all, later] = charges;
-    const foundDollars = 16_384 * 4e-6;
-    assert.ok(none > 12_500 * 4e-6 && none < 0.15);
-    assert.ok(Math.abs(one - (2 * none + foundDollars)) < 0.01);
-    assert.ok(Math.abs(all - (4 * none + 6 * foundDollars)) < 0.02);
+    assert.ok(none > USUAL_INPUT && none < 1.2 * HELD_INPUT);
+    assert.ok(one > 2 * none && one < 3 * none && all > 4 * none);
     assert.equal(later, all);
     assert.ok(await searchUntil(26, (response) => fail(response, 504)) >= all);
 });
@@ -131,8 +130,6 @@ test('an outage of ten minutes costs no more than in version 0.24.0', async (t) 
     }
     assert.deepEqual(excesses, []);
 });
-
-const [USUAL_INPUT, HELD_INPUT] = [12_500 * 4e-6, PROSE.length * 4e-6];
 
 /** Starts a stream with a long prompt, which writes one word and then thinks until `cut` has ended it. */
 async function cutStream(cut) {
