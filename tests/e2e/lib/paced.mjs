@@ -59,6 +59,7 @@ export class Paced {
         await tenant.ctl('budget', 'put', '--scope', 'org', '--limit', limit);
         return {
             tenant,
+            key,
             call: (body, options) => post(this.cluster.edgeUrl(1), key, body, { agent: false, ...options })
                 .then((answer) => ({ ...answer, text: String(answer.body) }), (error) => ({ text: String(error) })),
             held: async () => (await tenant.show()).held_nanos / 1e9,
