@@ -246,6 +246,7 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
     int rc = read_prefix(conf, &c->fields, error);
     list_exposed(&c->fields);
     c->sets_max_output = base_conf_given(conf, "edge", "default_max_output") != NULL;
+    c->sets_hosted_calls = base_conf_given(conf, "edge", "hosted_calls") != NULL;
     if (rc == 0)
         rc = edge_origins_read(&c->origins, conf, error);
     c->read_client_ids = true;

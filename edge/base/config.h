@@ -82,6 +82,7 @@ struct edge_config {
     int64_t default_max_output;
     bool sets_max_output; /* The file has that key, so it bounds every stream too. */
     int64_t hosted_calls; /* set in requests that do not limit the provider's own tools */
+    bool sets_hosted_calls; /* The file has that key, so it limits every stream too. */
     int64_t max_body;
     int64_t memory; /* Each worker has a budget of so many bytes (proto/http/memory.h). */
     char *spool_dir; /* edge/batch/spool.h; NULL: the system's */

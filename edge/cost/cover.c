@@ -10,7 +10,7 @@ static int64_t rounds_input(const struct edge_cover_rounds *r, int64_t tokens)
     return edge_rounds_input(&r->sizes, r->summaries + r->tools, tokens);
 }
 
-static int64_t nanos_with_rounds(const struct edge_cover *c, int64_t tokens)
+static int64_t nanos_at_rates(const struct edge_cover *c, int64_t tokens)
 {
     const struct edge_cover_rounds *r = &c->rounds;
     const int64_t input = rounds_input(r, tokens);
@@ -18,7 +18,13 @@ static int64_t nanos_with_rounds(const struct edge_cover *c, int64_t tokens)
     const __int128 nanos = c->input_nanos + (__int128)input * rates->input_nanos +
                            (__int128)(tokens + c->beside) * rates->output_nanos +
                            (__int128)MIN(r->tools, r->searches) * r->search_nanos;
-    return (int64_t)MIN(nanos, c->most_nanos);
+    return (int64_t)MIN(nanos, INT64_MAX);
+}
+
+static int64_t nanos_with_rounds(const struct edge_cover *c, int64_t tokens)
+{
+    const int64_t nanos = nanos_at_rates(c, tokens);
+    return MIN(nanos, c->most_nanos);
 }
 
 /* The inverse of nanos_with_rounds, by bisection. */
@@ -43,10 +49,16 @@ int64_t edge_cover_input(const struct edge_cover *c)
 void edge_cover_set_tools(struct edge_cover *c, int64_t tools)
 {
     struct edge_cover_rounds *r = &c->rounds;
-    tools = MIN(tools, r->most_tools);
+    tools = MIN(tools, edge_cover_allowed_tools(c));
     c->most += (tools - r->tools) * r->tool_output;
     c->tokens = MIN(c->tokens, c->most);
     r->tools = tools;
+    if (tools <= r->most_tools)
+        return;
+    if (r->searches > 0)
+        r->searches += tools - r->most_tools;
+    r->most_tools = tools;
+    c->most_nanos = MAX(c->most_nanos, nanos_at_rates(c, c->most));
 }
 
 /* ---- any call ---- */

@@ -9,6 +9,9 @@
 
 #include <stdbool.h>
 
+/* An open cover grows to so many calls of hosted tools. Providers end a call long before that. */
+enum { EDGE_OPEN_TOOLS_MAX = 1000 };
+
 /* The most that one token costs. */
 struct edge_rates {
     int64_t input_nanos, output_nanos;
@@ -21,6 +24,9 @@ struct edge_cover_rounds {
     int64_t tools, most_tools;      /* Calls of hosted tools: covered now, and allowed. */
     int64_t searches, search_nanos; /* So many of the allowed calls can cost this fee. */
     int64_t tool_output;            /* Each call allows so many more tokens of output. */
+    /* The request allows any number of calls. most_tools and most_nanos are then only what the call
+     * was sized for, and rise with `tools`. Such a cover is never whole. */
+    bool is_open;
     /* Many models have higher prices for a long input, and the input of all rounds adds up. */
     int64_t short_input;
     struct edge_rates short_rates, long_rates;
@@ -58,9 +64,15 @@ static inline bool edge_cover_has_rounds(const struct edge_cover *c)
     return c->rounds.summaries + c->rounds.most_tools > 0;
 }
 
+/* Returns the most calls of hosted tools that the cover can ever have. */
+static inline int64_t edge_cover_allowed_tools(const struct edge_cover *c)
+{
+    return c->rounds.is_open ? EDGE_OPEN_TOOLS_MAX : c->rounds.most_tools;
+}
+
 static inline bool edge_cover_has_all_tools(const struct edge_cover *c)
 {
-    return c->rounds.tools == c->rounds.most_tools;
+    return !c->rounds.is_open && c->rounds.tools == c->rounds.most_tools;
 }
 
 static inline bool edge_cover_is_whole(const struct edge_cover *c)

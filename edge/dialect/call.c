@@ -163,6 +163,7 @@ bool edge_call_read_again(struct edge_call *call, struct proto_str body, struct 
     call->named_by_path = old.named_by_path;
     call->form = old.form;
     call->prices_images = old.prices_images;
+    call->uncaps_tools = old.uncaps_tools;
     const bool ok =
         edge_call_read_sent(call, body, &(struct edge_parsed){old.body, old.doc}, error);
     memcpy(call->model, old.model, sizeof call->model);

@@ -227,6 +227,7 @@ struct edge_call {
     struct edge_host_prices host_prices; /* set them before edge_call_fit */
     bool spares_hosts; /* Its price may find no host, so `cap_hosts = auto` adds no cap. */
     bool bounds_tool_search; /* edge_call_fit counts its rounds. Otherwise it has no bound. */
+    bool uncaps_tools; /* The edge does not add hosted_calls as a limit (edge/money/rounds.h). */
     bool prices_images;      /* The result of edge_prices_images. Set it before edge_call_fit. */
     /* set by edge_call_fit */
     bool priority;         /* the provider may bill the priority tier */

@@ -334,7 +334,8 @@ static void edit_messages(const struct edge_call *call, const struct edge_route 
     (void)route;
     edge_diagnostics_edit(call, found, edits);
     edge_body_edit_bound(call, "max_tokens", max_output, found, edits);
-    if (call->parts.hosted > 0 && yyjson_is_arr(yyjson_obj_get(call->root, "tools")))
+    if (call->parts.hosted > 0 && !call->uncaps_tools &&
+        yyjson_is_arr(yyjson_obj_get(call->root, "tools")))
         edit_tools(call, found->value[edge_member_of(call->root, "tools")], edits);
 }
 

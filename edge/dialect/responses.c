@@ -293,7 +293,8 @@ static void edit_responses(const struct edge_call *call, const struct edge_route
     edit_ids(call, route, max_output, found, edits);
     if (!call->amends.no_bound)
         edge_body_edit_bound(call, "max_output_tokens", max_output, found, edits);
-    if (call->parts.hosted > 0 && !edge_json_given(yyjson_obj_get(call->root, "max_tool_calls")))
+    if (call->parts.hosted > 0 && !call->uncaps_tools &&
+        !edge_json_given(yyjson_obj_get(call->root, "max_tool_calls")))
         edge_body_edit_number(call, "max_tool_calls", call->hosted_calls, found, edits);
 }
 

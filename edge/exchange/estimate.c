@@ -12,6 +12,7 @@
 #include "edge/exchange/stored_size.h"
 #include "edge/exchange/translate.h"
 #include "edge/money/body.h"
+#include "edge/money/rounds.h"
 #include "proto/text/each.h"
 
 /* No provider caches a shorter request, so its headers cannot choose a cache. */
@@ -123,12 +124,12 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
     const struct edge_sizing sizing = sizing_of(x);
     edge_hold_begin(&t, &sizing, *found);
     call->amends = exchange_amends(x);
+    const bool may_raise = edge_limit_may_raise(&t) || edge_rounds_may_uncap(&t);
     const struct edge_recalled recalled = {
-        .strict_limit =
-            edge_limit_may_raise(&t) && exchange_knows_strict_limit(x->ctx, &x->request),
+        .strict_limit = may_raise && exchange_knows_strict_limit(x->ctx, &x->request),
         .needs_bounds = exchange_knows_need_of_bounds(x->ctx, &x->request)};
     edge_hold_output(&t, &sizing, *found, recalled);
-    x->estimate.raised |= x->money.bound.default_output > 0;
+    x->estimate.raised |= x->money.bound.default_output > 0 || call->uncaps_tools;
     return true;
 }
 

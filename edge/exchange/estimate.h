@@ -9,7 +9,7 @@
 struct exchange_estimate {
     uint32_t price_version; /* at its beginning */
     uint32_t tried;         /* of the cheaper models */
-    bool raised;            /* One of the models has a raised output bound. */
+    bool raised;            /* One of the models has a raised bound or uncapped tools. */
     bool knew_loss;         /* plan.lossy was set when the cheaper model's target was chosen. */
     exchange_then *then;
     struct exchange_option *options; /* The cheaper models that may run instead, or NULL. */

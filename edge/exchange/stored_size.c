@@ -121,7 +121,8 @@ static int64_t reported_size(const struct edge_exchange *x)
         return 0;
     struct proto_units units;
     edge_usage_units(u, &units);
-    const int64_t unreported = MIN(u->fetches, call->parts.hosted) * call->parts.found;
+    const int64_t allowed = call->uncaps_tools ? EDGE_OPEN_TOOLS_MAX : call->parts.hosted;
+    const int64_t unreported = MIN(u->fetches, allowed) * call->parts.found;
     return edge_units_input(&units) + edge_units_output(&units) + unreported + call->extra_output;
 }
 
@@ -133,7 +134,7 @@ static int64_t largest_size(const struct edge_exchange *x)
     const struct edge_bound *b = &x->money.bound;
     if (holds_window(x) || keeps_unknown_input(x) || parts->image_calls > 0)
         return 0;
-    if (call->unbounded != NULL || call->amends.no_bound)
+    if (call->unbounded != NULL || call->amends.no_bound || call->uncaps_tools)
         return 0;
     if (is_interaction(call) && (parts->by_maps || parts->audio_in || parts->audio_out))
         return 0;

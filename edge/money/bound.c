@@ -5,9 +5,10 @@
 #include <sys/param.h>
 
 enum {
-    BYTES_PER_TOKEN = 4,  /* in a usual request */
-    LONG_TOKEN_BYTES = 6, /* Hardly any request has more. */
-    SAMPLE_TOKENS = 1000, /* The price of output is found from the cost of so many. */
+    BYTES_PER_TOKEN = 4,    /* in a usual request */
+    LONG_TOKEN_BYTES = 6,   /* Hardly any request has more. */
+    SAMPLE_TOKENS = 1000,   /* The price of output is found from the cost of so many. */
+    OPEN_INPUT = 100000000, /* An input of so many tokens has the prices of the last tier. */
 };
 
 static void check_prices(struct edge_call *call, const struct edge_price *price)
@@ -92,13 +93,16 @@ static bool cover_rounds(struct edge_bound *b, struct edge_call call, const stru
     r->summaries = call.parts.summaries;
     r->tools = r->most_tools = call.parts.hosted - call.parts.summaries;
     r->searches = call.parts.searches;
+    r->is_open = call.uncaps_tools;
     if (edge_unit_price(p, PROTO_UNIT_web_search) > 0)
         r->search_nanos = (edge_unit_price(p, PROTO_UNIT_web_search) - 1) / EDGE_PRICE_UNITS + 1;
     r->tool_output = call.bounds_round ? b->max_output : 0;
     c->most += r->tools * r->tool_output;
     c->beside -= r->tools * r->tool_output;
     const int64_t least = edge_rounds_input(&r->sizes, r->summaries + MIN(r->tools, 1), 0);
-    const int64_t most = edge_rounds_input(&r->sizes, call.parts.hosted, c->most);
+    int64_t most = edge_rounds_input(&r->sizes, call.parts.hosted, c->most);
+    if (r->is_open)
+        most = MAX(most, OPEN_INPUT);
     r->short_input = end_of_tier(p, least, most);
     call.choices = 1;
     call.extra_output = call.parts.searches = 0;

@@ -4,7 +4,7 @@
 #include "edge/money/error.h"
 #include "edge/money/rounds.h"
 
-enum { TOOL_MS = 5000 }; /* A hosted tool and the model's next round usually take longer. */
+#include <sys/param.h>
 
 static bool broke_off(const struct edge_answer *a)
 {
@@ -66,7 +66,7 @@ int64_t edge_broken_unseen_tools(const struct edge_try *t, const struct edge_ans
         return 0;
     if (t->call->stream || edge_try_goes_on(t) || edge_end_is_closed(a->end) || !ended_early(a))
         return all;
-    return MIN((int64_t)(a->until_ms - a->output->sent_ms) / TOOL_MS, all);
+    return MIN((int64_t)(a->until_ms - a->output->sent_ms) / EDGE_ROUNDS_TOOL_MS, all);
 }
 
 /* ---- the cache ---- */

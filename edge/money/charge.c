@@ -55,21 +55,15 @@ static int64_t usual_input(const struct edge_try *t, const struct edge_answer *a
     return text + t->call->input_tokens + t->route->input_overhead_tokens;
 }
 
-/* Returns the output bound, with only as much of its optional part as the estimate of the output has. */
-static int64_t shown_bound(const struct edge_try *t, const struct edge_answer *a)
-{
-    return MIN(MAX(edge_estimate_output(t, a), edge_limit_assumed(t)), t->bound->max_output);
-}
-
 /* A stream reports the input of its first round at once or never, and that of later rounds only at its
  * end. Returns the input of the first round and of so many more. */
 static int64_t with_rounds(const struct edge_try *t, const struct edge_answer *a, int64_t first,
                            int64_t rounds)
 {
     struct edge_call begun = *t->call;
-    begun.parts.hosted = MIN(rounds, begun.parts.hosted);
+    begun.parts.hosted = MIN(rounds, begun.uncaps_tools ? EDGE_OPEN_TOOLS_MAX : begun.parts.hosted);
     int64_t written = t->bound->max_output;
-    if (!edge_try_goes_on(t))
+    if (!t->strict_ceiling)
         written = MIN(edge_estimate_output(t, a), written);
     return edge_call_hosted_input(&begun, first, written, t->bound->window);
 }
@@ -174,10 +168,11 @@ int64_t edge_estimate_output(const struct edge_try *t, const struct edge_answer 
         return call->extra_output;
     if (a->meter->billed_error && a->status == 400) /* The provider has refused the prompt. */
         return 0;
-    const bool ignores_bound =
-        edge_meter_least_output(call, b, a->meter) > edge_call_all_output(call, b->allowed_output);
+    const int64_t added = edge_rounds_added_output(call, b, a->meter);
+    const bool ignores_bound = edge_meter_least_output(call, b, a->meter) >
+                               edge_call_all_output(call, b->allowed_output) + added;
     const int64_t each = ignores_bound ? b->most_output : b->allowed_output;
-    const int64_t most = call->choices * each + call->extra_output;
+    const int64_t most = call->choices * each + call->extra_output + added;
     int64_t shown = shown_output(a);
     if (runs_to_end(t, a)) {
         const int64_t optional = b->max_output - edge_limit_assumed(t);

@@ -44,8 +44,8 @@ void edge_hold_output(const struct edge_try *t, const struct edge_sizing *s,
 enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizing *s,
                                 const struct edge_price *price);
 
-/* A bound is raised only if its hold grows. `raised` tells whether the bound of any of the call's
- * models is raised. Returns true if the call must be sized again without that. */
+/* A bound is raised only if its hold grows. `raised` tells whether any of the call's models has a
+ * raised bound or uncapped tools (rounds.h). Returns true if the call must be sized again without that. */
 bool edge_hold_must_unraise(const struct edge_try *t, struct edge_constraints *k, bool raised);
 
 /* One reserve offers cheaper models beside the one that was asked for, and has one flag for growth.

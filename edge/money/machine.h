@@ -139,7 +139,7 @@ struct edge_event {
     union {
         struct {
             bool failed; /* The target cannot take the call. */
-            bool raised; /* One of the call's models has a raised output bound. */
+            bool raised; /* One of the call's models has a raised bound or uncapped tools. */
             bool has_better_target;
             bool may_wait, may_reroute;
             bool awaits_notes; /* A bill or a count may yet lower the amount. */
@@ -217,7 +217,7 @@ struct edge_money {
     struct edge_bound bound;
     struct edge_constraints constraints;
     struct edge_counts counts;
-    bool raised; /* One of the call's models has a raised output bound. */
+    bool raised; /* One of the call's models has a raised bound or uncapped tools. */
     struct edge_repeats announced;
     struct edge_remedy remedy;      /* The machine has chosen it for the last refusal. */
     struct edge_remedy after_topup; /* It follows if no top-up is under way. */

@@ -7,6 +7,31 @@
 
 enum { TOOLS_AHEAD = 1 };
 
+bool edge_rounds_may_uncap(const struct edge_try *t)
+{
+    const struct edge_parts *parts = &t->call->parts;
+    if (!parts->limited_by_edge || t->config->sets_hosted_calls || edge_try_is_translated(t))
+        return false;
+    if (parts->n_others > 0 || parts->unbounded != NULL)
+        return false;
+    return edge_try_may_grow(t) && !t->constraints->unraised && !t->constraints->strict;
+}
+
+/* A relay may pass on the report without the events before it. */
+static int64_t shown_tools(const struct edge_usage *u)
+{
+    return MIN(MAX(u->begun_tools, u->searches + u->fetches + u->images), EDGE_OPEN_TOOLS_MAX);
+}
+
+int64_t edge_rounds_added_output(const struct edge_call *call, const struct edge_bound *b,
+                                 const struct edge_meter *meter)
+{
+    if (!call->uncaps_tools || !call->bounds_round)
+        return 0;
+    const int64_t sized = call->parts.hosted - call->parts.summaries;
+    return MAX(shown_tools(&meter->usage) - sized, 0) * b->max_output;
+}
+
 int64_t edge_rounds_first(const struct edge_try *t)
 {
     const enum edge_schema schema = t->upstream->schema;
@@ -38,9 +63,10 @@ int64_t edge_rounds_watch(const struct edge_answer *a, struct edge_bound *b)
     w->stalled_ms = a->stalled ? a->until_ms : 0;
     if (a->meter->done)
         return r->tools;
+    int64_t wanted = edge_rounds_begun(a) + TOOLS_AHEAD + (int64_t)w->lag_ms / EDGE_ROUNDS_TOOL_MS;
     if (is_late(a) || w->lag_ms >= EDGE_ROUNDS_LAG_MS)
-        return r->most_tools;
-    return MIN(edge_rounds_begun(a) + TOOLS_AHEAD, r->most_tools);
+        wanted = MAX(wanted, r->most_tools);
+    return MIN(wanted, edge_cover_allowed_tools(&b->cover));
 }
 
 int64_t edge_rounds_output(const struct edge_answer *a, const struct edge_bound *b)
@@ -51,13 +77,20 @@ int64_t edge_rounds_output(const struct edge_answer *a, const struct edge_bound 
     return b->most_output + edge_rounds_begun(a) * each;
 }
 
+/* Returns the most calls that the ended stream can be charged for. */
+static int64_t most_charged(const struct edge_cover *c, const struct edge_answer *a)
+{
+    const int64_t shown = MIN(shown_tools(&a->meter->usage), edge_cover_allowed_tools(c));
+    return MAX(c->rounds.most_tools, shown);
+}
+
 /* Finds the units that the try would be charged if its hold were no limit. Returns their cost. */
 static int64_t charge_unlimited(const struct edge_try *t, const struct edge_answer *a,
                                 int64_t tokens, struct proto_units *units)
 {
     struct edge_bound all = *t->bound;
     struct edge_try held = *t;
-    edge_cover_set_tools(&all.cover, all.cover.rounds.most_tools);
+    edge_cover_set_tools(&all.cover, most_charged(&all.cover, a));
     all.cover.tokens = MIN(tokens, all.cover.most);
     all.amount_nanos = all.cover.most_nanos;
     held.bound = &all;
@@ -81,7 +114,7 @@ int64_t edge_rounds_charged(const struct edge_try *t, const struct edge_answer *
     const int64_t input = edge_units_input(&units);
     edge_cover_set_tools(&c, MAX(c.rounds.tools, units.n[PROTO_UNIT_web_search]));
     c.tokens = tokens;
-    while (!edge_cover_has_all_tools(&c) && edge_cover_input(&c) < input)
+    while (c.rounds.tools < most_charged(&c, a) && edge_cover_input(&c) < input)
         edge_cover_set_tools(&c, c.rounds.tools + 1);
     return c.rounds.tools;
 }

@@ -173,7 +173,8 @@ static struct edge_event size(struct call *c, bool has_hold)
     const bool may_wait = edge_remedy_patience_ms(&t, c->waited_ms) > 0;
     return (struct edge_event){
         .kind = EDGE_ON_sized,
-        .sized = {.raised = c->money.bound.default_output > 0, .may_wait = may_wait}};
+        .sized = {.raised = c->money.bound.default_output > 0 || c->request.uncaps_tools,
+                  .may_wait = may_wait}};
 }
 
 static struct edge_event size_at_target(struct call *c)
