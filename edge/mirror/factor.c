@@ -20,10 +20,9 @@ static bool matches(const char *pattern, const char *name)
 
 /* ---- the endpoint ---- */
 
-static bool is_region_of_openai(const char *url)
+static bool is_region_of_openai(const struct edge_provider *provider)
 {
-    return strstr(url, ".api.openai.com") != NULL &&
-           matches("*://+([a-z]).api.openai.com?([:/]*)", url);
+    return fnmatch("*.api.openai.com", provider->url.host, FNM_CASEFOLD) == 0;
 }
 
 static bool is_govcloud(const struct edge_provider *provider, const char *model)
@@ -41,7 +40,7 @@ static bool is_govcloud(const struct edge_provider *provider, const char *model)
 static bool costs_more(const struct edge_provider *provider, const char *model)
 {
     const char *url = provider->server.base_url;
-    if (is_region_of_openai(url))
+    if (is_region_of_openai(provider))
         return matches("gpt-@(5.[4-9]|[6-9])*", model);
     if (strstr(url, "/locations/global") != NULL || strstr(model, "global.") != NULL)
         return false;
@@ -87,8 +86,7 @@ uint32_t edge_route_factor(const struct edge_prices *prices, const struct edge_r
                            const char *model, const char *row)
 {
     const struct edge_provider *provider = route->provider;
-    const bool has_regions =
-        provider->kind->regions_cost_more || is_region_of_openai(provider->server.base_url);
+    const bool has_regions = provider->kind->regions_cost_more || is_region_of_openai(provider);
     if (route->has_factor || !has_regions)
         return route->factor_ppm;
     if (strstr(row, "us-gov") != NULL || is_providers_row(prices, row))
