@@ -51,8 +51,10 @@ enum edge_stopping edge_stopping_of(const struct edge_provider *provider)
     const char *host = name_of_host(provider);
     if (host != NULL)
         return stopping_of_name(host);
-    if (stopping_of_name(provider->kind->name) == EDGE_STOPS_OWN_MODELS)
-        return EDGE_STOPS_OWN_MODELS;
+    /* On this machine, a vendor's kind stands for a tunnel or a sidecar that leads to the vendor. */
+    const enum edge_stopping of_kind = stopping_of_name(provider->kind->name);
+    if (of_kind == EDGE_STOPS_OWN_MODELS || base_url_is_loopback(&provider->url))
+        return of_kind;
     return EDGE_MAY_GO_ON;
 }
 

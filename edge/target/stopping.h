@@ -18,8 +18,8 @@ enum edge_stopping {
     EDGE_MAY_GO_ON,
 };
 
-/* A vendor is trusted only at its own host name. Its kind alone is not enough, because a gateway that
- * speaks the vendor's API may keep its own connection open. */
+/* A vendor is trusted at its own host name, and by its kind on loopback. At any other host, a gateway
+ * that speaks the vendor's API may keep its own connection open. */
 enum edge_stopping edge_stopping_of(const struct edge_provider *provider);
 /* Returns whether the host that OpenRouter calls by this name stops. */
 bool edge_stopping_trusts_host(const char *name);

@@ -14,14 +14,14 @@ import { until } from './lib/wait.mjs';
 const DOLLAR = 1e9;
 const USERS = 20;
 const TOKENS = 2000; // An answer costs $0.20.
-const OWN_SERVERS = ['ollama', 'vllm', 'llamacpp'];
+const TRUSTED_KINDS = ['openai', 'azure', 'anthropic', 'deepseek', 'xai', 'ollama', 'vllm', 'llamacpp'];
 
 const rowOf = (name) => PROVIDERS.find((row) => row.name === name);
-const isTrusted = ({ name, settings = [] }) => OWN_SERVERS.includes(name) || settings.includes('bills_all=false');
+const isTrusted = ({ label, settings = [] }) => TRUSTED_KINDS.includes(label) || settings.includes('bills_all=false');
 const rows = [
     // At this price, the allowance for the thinking of xAI and DashScope would exceed the budget.
     ...PROVIDERS.map((row) => ({ ...row, model: `${row.name}-non-reasoning` })),
-    { ...rowOf('anthropic'), label: 'anthropic-gateway', model: 'gateway-long', settings: [] },
+    { ...rowOf('anthropic'), label: 'anthropic-gateway', model: 'gateway-long', settings: ['kind=other'] },
     { ...rowOf('ollama'), label: 'ollama-cloud', model: 'long:cloud', isCloud: true },
 ].map((row) => ({ label: row.name, ...row, models: [row.model], isPriced: false, outputPrice: '100' }));
 const stopping = rows.filter((row) => isTrusted(row) && !row.isCloud);

@@ -407,6 +407,8 @@ static void F119_a_close_is_trusted_only_where_it_is_known_to_stop_the_provider(
         {"https://gateway.example/v1", "kind = openrouter", EDGE_STOPS_BY_HOST},
         {"https://api.openai.com.example/v1", "", EDGE_MAY_GO_ON},
         {"http://127.0.0.1:4000/v1", "", EDGE_MAY_GO_ON},
+        {"http://127.0.0.1:4000/v1", "kind = anthropic", EDGE_STOPS},
+        {"http://127.0.0.1:4000/v1", "kind = bedrock", EDGE_MAY_GO_ON},
         {"http://127.0.0.1:8000/v1", "kind = vllm", EDGE_STOPS_OWN_MODELS},
         {"http://127.0.0.1:8080/v1", "kind = llamacpp", EDGE_STOPS_OWN_MODELS},
         {"http://127.0.0.1:11434/v1", "", EDGE_STOPS_OWN_MODELS},

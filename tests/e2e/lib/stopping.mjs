@@ -2,12 +2,10 @@
 // The tests' providers stop when their connection closes, but an edge cannot know that of a loopback address.
 import { readFileSync, writeFileSync } from 'node:fs';
 
-/** These kinds play a vendor that the edge trusts at its real host, or nobody in particular. */
-const TRUSTED_KINDS = ['other', 'openai', 'azure', 'anthropic', 'deepseek', 'xai'];
 const PROVIDER_SECTION = /^\[provider +(\S+?) *\].*\n((?:(?!\[).*\n?)*)/gm;
 
 /**
- * Adds `bills_all = false` to each provider of those kinds in an edge's configuration. A section keeps
+ * Adds `bills_all = false` to each provider without a kind in an edge's configuration. A section keeps
  * the edge's own default with `bills_all = auto`.
  * @param {string} path
  */
@@ -20,7 +18,7 @@ export function sayThatMocksStop(path) {
     const edited = text.replace(PROVIDER_SECTION, (section, name) => {
         const keys = keysOf.get(name);
         keysOf.delete(name);
-        if (!keys || /^bills_all\b/m.test(keys) || !TRUSTED_KINDS.includes(/^kind *= *(\S+)/m.exec(keys)?.[1] ?? 'other')) {
+        if (!keys || /^bills_all\b/m.test(keys) || (/^kind *= *(\S+)/m.exec(keys)?.[1] ?? 'other') !== 'other') {
             return section;
         }
         return section.replace('\n', '\nbills_all = false\n');

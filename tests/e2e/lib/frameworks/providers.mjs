@@ -69,13 +69,13 @@ const OF_MISTRAL = [{
     },
 }];
 
-/** The edge trusts these vendors to stop at a close, but only at their real hosts. */
+/** The edge trusts these vendors to stop at a close, but they have no kind, so it knows them only at their real hosts. */
 const STOPS = ['bills_all=false'];
 
 /** @type {Provider[]} */
 export const PROVIDERS = [
     {
-        name: 'openai', path: '/v1', models: ['gpt-6.3-astra'], isPriced: true, settings: STOPS, apis: [chat, responses], cache: { from: 1024, billsWrites: true },
+        name: 'openai', path: '/v1', models: ['gpt-6.3-astra'], isPriced: true, apis: [chat, responses], cache: { from: 1024, billsWrites: true },
         quirks: [{
             source: "max_tokens in ChatCompletionCreateParams of OpenAI's SDK",
             rejects: ({ body }) => 'max_tokens' in body
@@ -92,7 +92,7 @@ export const PROVIDERS = [
     },
     {
         // At 128,000 tokens, one answer of Opus fits a budget of $5, and one of Fable does not.
-        name: 'anthropic', path: '/v1', models: ['claude-opus-5-6', 'claude-fable-5-2'], isPriced: true, settings: STOPS, apis: [messages], keepsReasoning: true,
+        name: 'anthropic', path: '/v1', models: ['claude-opus-5-6', 'claude-fable-5-2'], isPriced: true, apis: [messages], keepsReasoning: true,
         quirks: [],
     },
     {
@@ -126,10 +126,10 @@ export const PROVIDERS = [
             },
         }],
     },
-    { name: 'azure', path: '/openai/v1', models: ['my-deployment'], settings: STOPS, apis: [chat, responses], quirks: [] },
+    { name: 'azure', path: '/openai/v1', models: ['my-deployment'], apis: [chat, responses], quirks: [] },
     { name: 'bedrock', path: '/openai/v1', models: ['openai.gpt-oss-120b-1:0'], apis: [chat, responses], quirks: [] },
     {
-        name: 'deepseek', path: '/v1', models: ['deepseek-v4-pro'], isPriced: true, settings: STOPS, apis: [chat, responses],
+        name: 'deepseek', path: '/v1', models: ['deepseek-v4-pro'], isPriced: true, apis: [chat, responses],
         quirks: [{
             source: 'https://github.com/MoonshotAI/kimi-cli/issues/2141',
             rejects: withTurn(lacksReasoning, () => invalid(400, 'The `reasoning_content` in the thinking mode must be passed back to the API.')),
@@ -138,7 +138,7 @@ export const PROVIDERS = [
         }],
     },
     { name: 'mistral', path: '/v1', models: ['mistral-medium-latest'], apis: [chat], quirks: OF_MISTRAL },
-    { name: 'xai', path: '/v1', models: ['grok-4.7'], isPriced: true, settings: STOPS, apis: [chat, responses], quirks: [] },
+    { name: 'xai', path: '/v1', models: ['grok-4.7'], isPriced: true, apis: [chat, responses], quirks: [] },
     {
         name: 'dashscope', path: '/compatible-mode/v1', models: ['qwen-plus'], apis: [chat, responses],
         quirks: [{ source: 'recorded pair 11515', alters: reasonsIn('reasoning_content') }],
