@@ -65,7 +65,8 @@ static void send_head(struct edge_exchange *x, int status)
         headers[n++] =
             (struct http_header){x->request.call.dialect->request_id, x->reply.request_id};
     char max_output[EXCHANGE_NUMBER_TEXT];
-    headers[n++] = (struct http_header){names->max_output, exchange_own_bound(x, max_output)};
+    if (x->state != EX_WAIT) /* The bound of a waiting call is still open. */
+        headers[n++] = (struct http_header){names->max_output, exchange_own_bound(x, max_output)};
     exchange_limit_fields(x, status, &limits);
     for (uint32_t i = 0; i < limits.n; i++)
         headers[n++] = (struct http_header){limits.e[i].name, limits.e[i].value};
