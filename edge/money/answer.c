@@ -48,9 +48,11 @@ void edge_answer_expect(const struct edge_try *t, struct edge_output *o)
 
 int64_t edge_answer_at_most(const struct edge_answer *a)
 {
-    const int64_t tokens = edge_output_at_most(a->output, a->until_ms);
     const bool is_cut = a->end.client == EDGE_CLIENT_WAITS && !a->shut_down;
-    if (edge_end_is_deserted(a->end) || (is_cut && edge_end_is_closed(a->end)))
+    if (is_cut && edge_end_is_closed(a->end))
+        return edge_output_when_cut(a->output, a->until_ms);
+    const int64_t tokens = edge_output_at_most(a->output, a->until_ms);
+    if (edge_end_is_deserted(a->end))
         return tokens;
     return tokens - edge_output_before_head(a->output, a->until_ms);
 }
