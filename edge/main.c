@@ -10,6 +10,7 @@
 #include "edge/base/sign_in_log.h"
 #include "edge/cmd_scan.h"
 #include "edge/cost/billed.h"
+#include "edge/cost/profile_file.h"
 #include "edge/courier/courier.h"
 #include "edge/fetch/outbound.h"
 #include "edge/handover/identity.h"
@@ -66,6 +67,7 @@ struct edge {
     struct edge_refusals *refusals; /* of all workers */
     struct edge_billed *billed;     /* of all workers */
     struct edge_journal *journal;   /* NULL: nothing is noted */
+    struct edge_profile_file *profiles; /* NULL: they end with the process. */
     struct edge_recovery *recovery; /* NULL: no edge has died here */
     struct courier *courier;        /* NULL: this edge delivers no alerts */
     char identity[HANDOVER_TEXT_MAX];
@@ -220,6 +222,15 @@ static void open_journal(struct edge *edge)
         edge_worker_use_journal(edge->workers[i], edge_journal_part(edge->journal, i));
 }
 
+/* Call it after open_journal, which makes state_dir. */
+static void open_profiles(struct edge *edge)
+{
+    const char *dir = edge->config->state_dir;
+    struct edge_profile_table *table = edge->reload.generation->profiles;
+    if (dir != NULL)
+        edge->profiles = edge_profile_file_new(table, recall_lasting_dir(dir));
+}
+
 static void stop_recovery(struct edge *edge)
 {
     if (edge->recovery == NULL)
@@ -297,6 +308,7 @@ static void on_retire(void *arg)
     pthread_mutex_unlock(&edge->ending);
     metrics_port_free(edge->port);
     edge->port = NULL;
+    edge_profile_file_sync(edge->profiles); /* The successor reads the file next. */
 }
 
 static int offer_hand_over(struct edge *edge)
@@ -373,7 +385,7 @@ static void look_for_moved_node(struct edge *edge)
 }
 
 /* Runs until it is cancelled, in sigtimedwait(). Between signals it looks after the file of revoked
- * keys, the roster, and the dates of certificates. */
+ * keys, the roster, the profiles, and the dates of certificates. */
 static void *wait_for_signals(void *arg)
 {
     struct edge *edge = arg;
@@ -392,6 +404,7 @@ static void *wait_for_signals(void *arg)
             net_revoked_refresh(edge->config->ledger.revoked, number == SIGHUP);
             look_for_moved_node(edge);
             recall_save(edge->config->ledger.recall);
+            edge_profile_file_refresh(edge->profiles);
         }
         if (number == SIGHUP)
             edge_reload_ask(&edge->reload);
@@ -419,6 +432,7 @@ static unsigned join(struct edge *edge, pthread_t waiter)
         edge_metrics_free(edge->metrics[i]);
     }
     edge_refusals_free(edge->refusals);
+    edge_profile_file_free(edge->profiles);
     edge_billed_free(edge->billed);
     close_journal(edge);
     if (edge->courier != NULL)
@@ -447,6 +461,7 @@ static const char *start(struct edge *edge, const char *path, char error[BASE_CO
         open_metrics(edge, error) < 0)
         return error;
     open_journal(edge);
+    open_profiles(edge);
     for (unsigned i = 0; i < edge->n_workers; i++)
         if (edge_worker_start(edge->workers[i]) < 0)
             return "a thread cannot be started";
@@ -478,8 +493,10 @@ static int serve(struct edge *edge, const char *path)
         return fail_to_start(edge, cause);
     if (offer_hand_over(edge) < 0 || pthread_create(&waiter, NULL, wait_for_signals, edge) != 0)
         return fail_to_start(edge, "a thread cannot be started");
-    if (edge->successor != NULL)
+    if (edge->successor != NULL) {
         handover_finish(edge->successor);
+        edge_profile_file_refresh(edge->profiles);
+    }
     say_ready(edge);
     unsigned abandoned = join(edge, waiter);
     base_log(BASE_LOG_INFO, "ended", BASE_I("abandoned_holds", abandoned), NULL);

@@ -4,6 +4,7 @@
  */
 #include "edge/batch/job.h"
 
+#include "edge/cost/profile_table.h"
 #include "edge/dialect/allowed.h"
 #include "edge/mirror/factor.h"
 #include "edge/money/floor_row.h"
@@ -121,7 +122,7 @@ static bool is_allowed(const struct batch_job *j, const struct batch_target *t, 
     return owner == 0;
 }
 
-/* The lines are read on another thread, so they get a copy of what this worker has learnt. */
+/* The lines are read on another thread, so they get a copy of what the edge has learnt. */
 static void copy_habits(const struct batch_job *j, struct batch_target *t)
 {
     const struct edge_profiles *profiles = &t->route->profiles[j->ctx->metrics->worker];

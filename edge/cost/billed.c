@@ -224,6 +224,7 @@ static void name_obstacle(const struct edge_obstacle *o, struct edge_billed_call
     const bool plain =
         name.n > 0 && name.n <= EDGE_BILLED_NAME_MAX && strspn(name.p, letters) == name.n;
     struct proto_text text = proto_text_over(out->obstacle, sizeof out->obstacle);
+    out->has_unknown_field = o->place[0] == '\0';
     proto_text_put(&text, o->place);
     proto_text_put(&text, plain ? name.p : "other");
 }

@@ -78,6 +78,7 @@ struct edge_billed_call {
     } prefixes[EDGE_BILLED_FIRST + EDGE_BILLED_LAST];
     /* The field or type that prevents the saving, for the call or for a message; "": none. */
     char obstacle[sizeof "message." + EDGE_BILLED_NAME_MAX];
+    bool has_unknown_field; /* That obstacle is a field of the request itself. */
     int64_t least; /* tokens; a report of fewer is not believed */
     int64_t bound; /* 0: nothing was known */
     int64_t known; /* part of it: tokens of an earlier call, which the provider may have cached */

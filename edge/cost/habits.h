@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Habits are what a worker thread has learnt about one model at one provider: which request fields
+ * Habits are what an edge has learnt about one model at one provider: which request fields
  * the model refuses, and whether its answers exceed the requested limit on output tokens. If the
  * answers exceed that limit, the edge holds money for extra tokens on later calls.
  *
@@ -13,7 +13,7 @@
 #include "edge/dialect/dialect.h"
 
 enum {
-    /* After this many milliseconds, the worker forgets that a model has exceeded its output limit.
+    /* After this many milliseconds, the edge forgets that a model has exceeded its output limit.
      * A refusal of the request field stream_options is remembered for the same time. */
     EDGE_HABITS_MS = 3600000,
     /* This is the capacity of `callers`, which lists the API keys that recently got an answer

@@ -14,36 +14,12 @@
 enum {
     LENGTHS_KEPT = 4096,  /* answers that count for the usual length; then all classes are halved */
     PACE_LEAST_MS = 1000, /* a shorter time says little about the pace */
-    PERCENT_MAX = 10000,
     PROSE_PER_1000_BYTES = 300, /* Tokens of English words. Most tokenizers need fewer. */
 };
 
 static bool known(const struct edge_profile *p)
 {
     return p->reports >= PROFILE_REPORTS;
-}
-
-static unsigned place_of(const struct edge_profiles *t, const char *model)
-{
-    unsigned i = model[0] != '\0' ? 0 : PROFILE_MODELS - 1;
-    while (i < PROFILE_MODELS - 1 && t->e[i].model[0] != '\0' && strcmp(t->e[i].model, model) != 0)
-        i++;
-    return i;
-}
-
-const struct edge_profile *edge_profiles_read(const struct edge_profiles *t, const char *model)
-{
-    static const struct edge_profile empty;
-    const unsigned i = place_of(t, model);
-    return i < PROFILE_MODELS - 1 && t->e[i].model[0] == '\0' ? &empty : &t->e[i].profile;
-}
-
-struct edge_profile *edge_profiles_find(struct edge_profiles *t, const char *model)
-{
-    const unsigned i = place_of(t, model);
-    if (i < PROFILE_MODELS - 1 && t->e[i].model[0] == '\0')
-        (void)strncpy(t->e[i].model, model, PROTO_NAME_MAX);
-    return &t->e[i].profile;
 }
 
 /* ---- the lengths ---- */
@@ -126,7 +102,9 @@ static enum edge_speed likely_speed(const struct edge_profile *p, struct edge_wh
 {
     const enum edge_speed now = p->most.upgrades[upgrade_of(&p->most, whose.caller)].speed;
     const enum edge_speed before = p->before.upgrades[upgrade_of(&p->before, whose.caller)].speed;
-    return MAX(whose.speed, MAX(now, before));
+    const enum edge_speed least =
+        whose.priority_by_default ? EDGE_SPEED_PRIORITY : EDGE_SPEED_STANDARD;
+    return MAX(MAX(whose.speed, least), MAX(now, before));
 }
 
 /* ---- ratio and pace ---- */
@@ -168,7 +146,7 @@ static void learn_unseen(struct edge_profile_most *most, const struct edge_profi
         return;
     int64_t as_text = shown * (int64_t)a->silent_ms / (int64_t)a->text_ms + 1;
     int64_t percent = (unseen * 100 + as_text - 1) / as_text;
-    most->unseen_percent = MAX(most->unseen_percent, percent < PERCENT_MAX ? percent : PERCENT_MAX);
+    most->unseen_percent = MAX(most->unseen_percent, MIN(percent, PROFILE_PERCENT_MAX));
 }
 
 /* An org without a place takes that of the slowest one, if its answer was faster. */

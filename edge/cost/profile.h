@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a worker has learnt about the answers of one model on its route: how long they are, how fast
+ * What an edge has learnt about the answers of one model on its route: how long they are, how fast
  * they come, how many tokens their text has. It learns from whole answers that came with a report
  * of usage. Until it has PROFILE_REPORTS of them it assumes what is safe. So holds and estimates can
  * be small and still cover what the provider bills. Pure.
@@ -7,6 +7,7 @@
 #ifndef HOLDFAST_EDGE_COST_PROFILE_H
 #define HOLDFAST_EDGE_COST_PROFILE_H
 
+#include "edge/cost/default_tier.h"
 #include "edge/cost/habits.h"
 
 enum {
@@ -23,9 +24,9 @@ enum {
     PROFILE_SPAN = 1000,   /* reports; figures are the highest of the last one or two spans */
     PROFILE_MARKS = 16,    /* tokens of an answer that may have no text: roles, its end, tools */
     PROFILE_LENGTHS = 128, /* classes of length: four for each power of two */
-    PROFILE_MODELS = 64,   /* of a route; the last place is for all further ones */
-    PROFILE_ORGS = 4,      /* The paces of so many orgs are kept: the fastest ones. */
-    PROFILE_UPGRADES = 16, /* The last place stands for all callers that have none. */
+    PROFILE_PERCENT_MAX = 10000, /* of unseen_percent */
+    PROFILE_ORGS = 4,            /* The paces of so many orgs are kept: the fastest ones. */
+    PROFILE_UPGRADES = 16,       /* The last place stands for all callers that have none. */
 };
 
 /* Each of these has its own pace, and is never taken to be slower than the ones before it. */
@@ -42,6 +43,7 @@ struct edge_whose {
     uint64_t caller;       /* As edge_request.caller. */
     enum edge_speed speed; /* The speed tier that the request names. */
     int64_t token_nanos;   /* The price of one token of output. 0: there is none. */
+    bool priority_by_default; /* The provider serves that tier without being asked. */
 };
 
 /* A provider has given this caller a higher speed than it had asked for. */
@@ -65,6 +67,7 @@ struct edge_profile_most {
     struct edge_upgrade upgrades[PROFILE_UPGRADES];
 };
 
+/* profile_format.c lists the fields that are saved. */
 struct edge_profile {
     struct edge_habits habits;
     uint32_t reports;                      /* of long answers */
@@ -72,21 +75,9 @@ struct edge_profile {
     bool hides;                            /* an answer had output that was not shown */
     bool host_named, host_cancelled;       /* A stream has named its host; one such host cancels. */
     uint32_t lengths[PROFILE_LENGTHS], n_lengths; /* answers by their tokens; halved when many */
+    bool had_priority; /* The model has answered in the priority tier without being asked. */
+    struct edge_default_tier default_tier; /* Only the profile of a whole provider has it. */
 };
-
-/* The models of one route, by the names of their prices. All zeros: none yet. */
-struct edge_profiles {
-    struct {
-        char model[PROTO_NAME_MAX + 1];
-        struct edge_profile profile;
-    } e[PROFILE_MODELS];
-};
-
-/* "": calls without a price, which share the last place. So names that a client makes up take no
- * other. */
-struct edge_profile *edge_profiles_find(struct edge_profiles *t, const char *model);
-/* Takes no place. So calls that are refused, or cost nothing, cannot fill the table. */
-const struct edge_profile *edge_profiles_read(const struct edge_profiles *t, const char *model);
 
 /* A whole answer, and what the provider reported of it. */
 struct edge_profile_answer {

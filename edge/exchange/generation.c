@@ -2,7 +2,7 @@
 #include "edge/exchange/generation.h"
 
 #include "edge/base/metrics.h"
-#include "edge/cost/profile.h"
+#include "edge/cost/profile_table.h"
 #include "edge/guard/memo.h"
 #include "edge/shared/merge.h"
 #include "edge/target/outcomes.h"
@@ -13,7 +13,7 @@
 
 /* ---- memory that generations share ---- */
 
-/* It is mapped, so the pages that no call writes to take no memory. Most of a profile table is such. */
+/* It is mapped, so the pages that no call writes to take no memory. */
 struct shared {
     _Atomic unsigned references;
     size_t bytes;
@@ -114,12 +114,12 @@ static bool link_route(struct edge_route *r, const struct edge_route *of_model,
     const struct edge_route *same = was != NULL && calls_the_same(was, r) ? was : &none;
     r->overruns = share(of_model->overruns, sizeof *r->overruns);
     r->metrics = share(was != NULL ? was->metrics : NULL, workers * sizeof *r->metrics);
-    r->profiles = share(same->profiles, workers * sizeof *r->profiles);
     r->breaker = share(same->breaker, sizeof *r->breaker);
     r->serial = serial_of(r);
+    r->provider_serial = serial_of(&(struct edge_route){.provider = r->provider});
     if (r->breaker != NULL && same == &none)
         *r->breaker = EDGE_BREAKER_CLOSED;
-    return r->overruns != NULL && r->metrics != NULL && r->profiles != NULL && r->breaker != NULL;
+    return r->overruns != NULL && r->metrics != NULL && r->breaker != NULL;
 }
 
 static bool link_targets(struct edge_targets *t, const struct edge_targets *old, unsigned workers)
@@ -132,6 +132,19 @@ static bool link_targets(struct edge_targets *t, const struct edge_targets *old,
     return ok;
 }
 
+static bool link_profiles(struct edge_targets *t, struct edge_profile_table *table,
+                          unsigned workers)
+{
+    for (struct edge_route *r = t->routes; r < t->routes + t->n_routes; r++) {
+        r->profiles = calloc(workers, sizeof *r->profiles);
+        if (r->profiles == NULL)
+            return false;
+        for (unsigned i = 0; i < workers; i++)
+            r->profiles[i] = (struct edge_profiles){table, i, r->serial};
+    }
+    return true;
+}
+
 static void unlink_targets(struct edge_targets *t)
 {
     for (unsigned i = 0; i < t->n_providers; i++) {
@@ -141,7 +154,7 @@ static void unlink_targets(struct edge_targets *t)
     for (struct edge_route *r = t->routes; r < t->routes + t->n_routes; r++) {
         unshare_data(r->overruns);
         unshare_data(r->metrics);
-        unshare_data(r->profiles);
+        free(r->profiles);
         unshare_data(r->breaker);
     }
 }
@@ -157,15 +170,20 @@ struct edge_generation *edge_generation_merged(struct edge_config *config,
     struct edge_targets *targets = merged != NULL ? &merged->all : &config->targets;
     struct edge_generation *g = malloc(sizeof *g);
     struct edge_memo *memo = edge_memo_new();
-    if (g == NULL || memo == NULL ||
-        !link_targets(targets, before != NULL ? before->targets : &none, workers)) {
+    struct edge_profile_table *profiles = before != NULL ? edge_profile_table_take(before->profiles)
+                                                         : edge_profile_table_new(workers);
+    if (g == NULL || memo == NULL || profiles == NULL ||
+        !link_targets(targets, before != NULL ? before->targets : &none, workers) ||
+        !link_profiles(targets, profiles, workers)) {
         unlink_targets(targets);
+        edge_profile_table_release(profiles);
         edge_memo_free(memo);
         free(g);
         return NULL;
     }
     *g = (struct edge_generation){
         .references = 1, .config = config, .targets = targets, .merged = merged, .memo = memo};
+    g->profiles = profiles;
     g->first = before == NULL || (before->first && before->config == config);
     config->generations++;
     return g;
@@ -194,6 +212,7 @@ void edge_generation_release(struct edge_generation *g)
         edge_config_retire(g->config);
     else if (was_last_user)
         edge_config_free(g->config);
+    edge_profile_table_release(g->profiles);
     edge_memo_free(g->memo);
     free(g);
 }

@@ -18,9 +18,8 @@
  * one more. The thread that releases the last reference frees the generation and wipes the API keys
  * in it.
  *
- * The shared state consists of metrics, circuit breakers and statistics about responses
- * (cost/profile.h). All generations with the same provider or target share that state. So calls
- * from before and after a reload update the same counters.
+ * The shared state consists of metrics and circuit breakers. All generations with the same provider
+ * or target share that state. So calls from before and after a reload update the same counters.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_GENERATION_H
 #define HOLDFAST_EDGE_EXCHANGE_GENERATION_H
@@ -39,6 +38,7 @@ struct edge_generation {
     struct edge_merged *merged;   /* This is NULL if the edge has no providers_key. */
     struct edge_memo *memo; /* This caches what the guardrails' detectors have found in texts. */
     bool first;             /* `config` is the one that was read at startup. */
+    struct edge_profile_table *profiles; /* All generations have the same one. */
 };
 
 /* Makes a generation with one reference. `before` is the newest generation so far. The new

@@ -151,8 +151,8 @@ static void learn_amends(struct edge_exchange *x, const struct edge_try *t)
     }
     if (r->mode == RELAY_ERROR || r->status == 0 || r->meter.failed || t->call->unbounded != NULL)
         return;
-    struct edge_profile *p = edge_profiles_find(t->profiles, edge_bound_profile_name(t->bound));
-    edge_habits_served(&p->habits, &x->plan.amends, t->now_ms);
+    edge_habits_served(&edge_try_lock_profile(t)->habits, &x->plan.amends, t->now_ms);
+    edge_profiles_unlock(t->profiles);
 }
 
 void exchange_learn(struct edge_exchange *x, const struct proto_settle *charge)

@@ -17,6 +17,8 @@ static void fit(const struct edge_sizing *s, const struct edge_route *route)
     const struct edge_bound *b = s->bound;
     const bool priced = (b->flags & PROTO_RESERVE_UNPRICED) == 0;
     edge_call_fit(s->call, route, priced ? b->price_model : NULL, b->window, b->max_output);
+    if (b->priority_by_default)
+        s->call->priority = true;
 }
 
 void edge_body_prepare(const struct edge_sizing *s, const struct edge_route *route,

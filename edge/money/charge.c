@@ -196,6 +196,9 @@ static uint8_t class_of(const struct edge_try *t, const struct edge_answer *a,
         return told->class;
     if ((!told->named && !t->call->priority) || edge_reported_is_known(t, a))
         return PROTO_CLASS_standard;
+    /* That default was learnt from reports, so this provider names the tier where it applies. */
+    if (!told->named && t->bound->priority_by_default && edge_answer_is_reported(t, a))
+        return PROTO_CLASS_standard;
     for (unsigned other = 0; price != NULL && other < PROTO_CLASS_COUNT; other++)
         if (edge_units_cost(price, other, units) > edge_units_cost(price, dearest, units))
             dearest = (uint8_t)other;

@@ -5,13 +5,9 @@
 #include "edge/money/floor.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
+#include "edge/money/tier.h"
 
 #include <sys/param.h>
-
-static struct edge_profile *own_profile(const struct edge_try *t)
-{
-    return edge_profiles_find(t->profiles, edge_bound_profile_name(t->bound));
-}
 
 /* Returns the tokens of the answer. */
 static int64_t learn_report(const struct edge_try *t, const struct edge_answer *a,
@@ -46,8 +42,10 @@ static int64_t learn_report(const struct edge_try *t, const struct edge_answer *
         found->above_billed = (struct edge_excess_tokens){input, billed->bound};
     /* Several choices are written at once, and a slow client delays an answer: neither shows the
      * model's pace. Nor does an answer from a cache in front of it. */
-    if (t->call->bounds_output && t->call->choices == 1 && o->behind_ms == 0 && input > 0)
-        edge_profile_learn(own_profile(t), &answer);
+    if (t->call->bounds_output && t->call->choices == 1 && o->behind_ms == 0 && input > 0) {
+        edge_profile_learn(edge_try_lock_profile(t), &answer);
+        edge_profiles_unlock(t->profiles);
+    }
     return answer.tokens;
 }
 
@@ -57,8 +55,9 @@ static void check_output(const struct edge_try *t, int64_t tokens, struct edge_f
     const int64_t bound = edge_call_all_output(t->call, t->bound->allowed_output);
     if (!t->call->bounds_output || tokens <= bound)
         return;
-    edge_habits_overran(&own_profile(t)->habits, t->caller,
+    edge_habits_overran(&edge_try_lock_profile(t)->habits, t->caller,
                         (tokens - bound) / t->call->choices + PROFILE_MARKS, t->now_ms);
+    edge_profiles_unlock(t->profiles);
     found->above_output = (struct edge_excess_tokens){tokens, bound};
 }
 
@@ -113,8 +112,8 @@ static void learn_margin(const struct edge_try *t, const struct edge_usage *usag
                          const struct edge_findings *found)
 {
     const bool is_above = found->above_billed.bound > 0 || found->above_count.bound > 0;
-    const bool has_unheld_tier =
-        !t->call->priority && usage->tier.named && usage->tier.class == PROTO_CLASS_priority;
+    const bool has_unheld_tier = !t->call->priority && !found->priority_by_default &&
+                                 usage->tier.class == PROTO_CLASS_priority;
     const bool is_open =
         edge_try_has_open_cost(t) || t->route->provider->kind->reports_cost || has_unheld_tier;
     if ((!is_above && !is_open) || is_absurd(t->bound, reported))
@@ -148,6 +147,7 @@ struct edge_findings edge_learn(const struct edge_try *t, const struct edge_answ
         check_output(t, tokens, &found);
     }
     check_count(t, edge_units_input(&units), &found);
+    found.priority_by_default = edge_tier_learn(t, &a->meter->usage);
     if (bounded)
         learn_margin(t, &a->meter->usage, &units, s, &found);
     edge_reported_learn(t, a);
@@ -159,8 +159,9 @@ struct edge_findings edge_learn(const struct edge_try *t, const struct edge_answ
 
 void edge_learn_host(const struct edge_try *t, struct edge_bound *b, bool cancels)
 {
-    struct edge_profile *p = own_profile(t);
+    struct edge_profile *p = edge_try_lock_profile(t);
     p->host_named = true;
     p->host_cancelled |= cancels;
+    edge_profiles_unlock(t->profiles);
     b->host_cancels = cancels;
 }

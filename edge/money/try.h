@@ -21,7 +21,7 @@
 #ifndef HOLDFAST_EDGE_MONEY_TRY_H
 #define HOLDFAST_EDGE_MONEY_TRY_H
 
-#include "edge/cost/profile.h"
+#include "edge/cost/profile_table.h"
 #include "edge/money/bound.h"
 #include "proto/provider/own_server.h"
 
@@ -76,9 +76,19 @@ static inline const struct edge_profile *edge_try_profile(const struct edge_try 
     return edge_profiles_read(t->profiles, edge_bound_profile_name(t->bound));
 }
 
+/* Returns the same for a change, which edge_profiles_unlock ends. */
+static inline struct edge_profile *edge_try_lock_profile(const struct edge_try *t)
+{
+    return edge_profiles_lock(t->profiles, edge_bound_profile_name(t->bound));
+}
+
 static inline struct edge_whose edge_try_whose(const struct edge_try *t)
 {
-    return (struct edge_whose){t->org, t->caller, edge_speed_asked(t->call), t->bound->token_nanos};
+    struct edge_whose whose = {t->org, t->caller, edge_speed_asked(t->call), t->bound->token_nanos,
+                               t->bound->priority_by_default};
+    if (whose.priority_by_default && whose.speed == EDGE_SPEED_PRIORITY) /* It has not asked. */
+        whose.speed = EDGE_SPEED_STANDARD;
+    return whose;
 }
 
 /* Returns the tokens a second that the call's hold must keep ahead of. */

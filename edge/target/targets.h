@@ -45,7 +45,9 @@ struct edge_route {
     struct edge_profiles *profiles;     /* one for each worker */
     struct edge_route_metrics *metrics; /* the same */
     _Atomic uint64_t *overruns;         /* of all targets of the model */
-    size_t serial;                      /* stands for the target in what was learnt of its bills */
+    /* Digests of the names and URL of the target, and of its provider. They stand for those in what
+     * was learnt, and are the same in every process. */
+    size_t serial, provider_serial;
     yyjson_doc *parameters;             /* It has the default fields of requests, or is NULL. */
     char drop_parameters[BASE_CONF_LINE_MAX];
 };

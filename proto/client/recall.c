@@ -70,11 +70,11 @@ static bool read_file(struct gossip *g, const char *dir, struct roster_claim *ow
     return sound;
 }
 
-static const char *lasting_dir(const char *dir)
+const char *recall_lasting_dir(const char *state_dir)
 {
-    if (strcmp(dir, RECALL_VOLATILE_DIR) == 0 && access(RECALL_LASTING_DIR, F_OK) == 0)
+    if (strcmp(state_dir, RECALL_VOLATILE_DIR) == 0 && access(RECALL_LASTING_DIR, F_OK) == 0)
         return RECALL_LASTING_DIR;
-    return dir;
+    return state_dir;
 }
 
 /* The service itself warns of its configuration. */
@@ -95,7 +95,7 @@ static bool read_service(struct gossip *g, const char *dir, const char *service,
     base_conf_on_warning(conf, ignore_warning, NULL);
     const bool found = base_conf_path_of(conf, service, key, true, &folder, why) == 0;
     if (found)
-        (void)read_file(g, lasting_dir(folder), NULL);
+        (void)read_file(g, recall_lasting_dir(folder), NULL);
     free(folder);
     base_conf_free(conf);
     return found;
@@ -135,7 +135,7 @@ struct recall *recall_for_edge(struct gossip *g, const struct cluster_conf *conf
 {
     if (!state_dir)
         return NULL;
-    const char *dir = lasting_dir(state_dir);
+    const char *dir = recall_lasting_dir(state_dir);
     read_own_file(g, dir, NULL);
     return make(g, conf, dir);
 }

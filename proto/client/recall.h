@@ -22,6 +22,9 @@
 struct recall;
 struct roster_claim;
 
+/* Returns the folder for those files of an edge that should outlast a reboot. */
+const char *recall_lasting_dir(const char *state_dir);
+
 /* Each reads the remembered state into `g`, which must outlive the result. They return NULL if the
  * program has no file of its own to write, or if there is no memory.
  * *own gets the claim of the node's last start, or zeros. state_dir may be NULL. */

@@ -90,8 +90,7 @@ static const struct schema_key provider_keys[] = {
     {PROVIDER(cost_header), .flags = SCHEMA_SHARED, .usual = "`x-nemo-response-cost`",
      .help = "the header that contains the reported cost"},
     {PROVIDER(priority_tier), BOOL, .flags = SCHEMA_SHARED,
-     .help =
-         "assume that the provider bills its priority tier unless the response specifies another"},
+     .help = "assume that the provider bills its priority tier, even before a response shows it"},
     {"ca", .flags = SCHEMA_FILE, .usual = "the system's",
      .help = "trust only the CAs in this PEM file"},
     {PROVIDER(http2), BOOL, .flags = SCHEMA_SHARED, .help = "offer HTTP/2"},

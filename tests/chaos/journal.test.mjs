@@ -25,6 +25,8 @@ const cluster = await Cluster.start({ after }, {
 });
 await importPrices(cluster, { m: priced({ input_cost_per_token: dollars(INPUT), output_cost_per_token: dollars(OUTPUT) }) });
 
+const journalsIn = (dir) => readdirSync(dir).filter((name) => name.endsWith('.journal'));
+
 test('F62_a_killed_edge_ends_its_holds_at_the_next_start', { timeout: 240_000 }, async (t) => {
     const draw = fixedChance(1);
     t.diagnostic(`again: HOLDFAST_CHAOS_SEED=${draw.seed}`);
@@ -56,15 +58,15 @@ test('F62_a_killed_edge_ends_its_holds_at_the_next_start', { timeout: 240_000 },
         assert.deepEqual(await cluster.killEdge(1), { code: null, signal: 'SIGKILL' });
         await Promise.all(calls);
         if (round % 2 === 1) { // by hand
-            const [left] = readdirSync(stateDir);
+            const [left] = journalsIn(stateDir);
             assert.equal((await recover(left)).status, 0);
-            assert.deepEqual(readdirSync(stateDir), []);
+            assert.deepEqual(journalsIn(stateDir), []);
         }
         await cluster.startEdge(1);
         await edgesReady(cluster);
-        await until('the journal to be worked off', () => readdirSync(stateDir).length === 1);
+        await until('the journal to be worked off', () => journalsIn(stateDir).length === 1);
     }
-    const refused = await recover(readdirSync(stateDir)[0]);
+    const refused = await recover(journalsIn(stateDir)[0]);
     assert.equal(refused.status, 1);
     assert.match(refused.stderr, /a running process uses this file/);
     agent.destroy();
@@ -100,7 +102,7 @@ test('F62_what_an_edge_could_not_settle_is_settled_at_its_next_start', { timeout
     await cluster.startEdge(1);
     await tenant.quiet({ deadlineMs: 30_000 });
     assert.deepEqual(await cluster.endEdge(1), { code: 0, signal: null });
-    assert.deepEqual(readdirSync(join(cluster.dir, 'data', 'edge-1')), []);
+    assert.deepEqual(journalsIn(join(cluster.dir, 'data', 'edge-1')), []);
     const billed = readBill(bill);
     const calls = await readCalls(cluster, 1);
     for (const name of names) {

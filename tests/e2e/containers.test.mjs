@@ -274,7 +274,7 @@ async function chartLife(t) {
         await dailyBackup(nodes[0].container, `${DATA}/backups/node-1`);
         await Promise.all([...edges, nodes[0]].map((pod) => assertSeesNone(pod.container, operatorOnly(join(operator, 'hf')))));
         for (const edge of edges) {
-            assert.equal(readdirSync(join(edge.volumes.get('journal'), 'journal')).length, 1);
+            assert.equal(readdirSync(join(edge.volumes.get('journal'), 'journal')).filter((name) => name.endsWith('.journal')).length, 1);
         }
     });
 

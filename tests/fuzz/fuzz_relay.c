@@ -203,9 +203,10 @@ static const struct edge_route *route_of(unsigned kind)
                                             .profiles = &profiles,
                                             .metrics = &metrics};
     if (outcomes == NULL) {
+        profiles.table = edge_profile_table_new(1);
         const size_t bytes = sizeof *outcomes + sizeof *outcomes->workers;
         outcomes = aligned_alloc(EDGE_OUTCOMES_LINE, bytes);
-        FUZZ_HOLDS(outcomes != NULL);
+        FUZZ_HOLDS(outcomes != NULL && profiles.table != NULL);
         edge_outcomes_init(memset(outcomes, 0, bytes), 1);
     }
     breaker = (struct edge_breaker){.lock = PTHREAD_MUTEX_INITIALIZER};

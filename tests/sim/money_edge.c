@@ -79,14 +79,15 @@ void money_edge_open(void)
                                      .max_output = world.row.max_output,
                                      .n_points = world.row.points.n,
                                      .points = world.row.points.e};
-    memset(&edge.profiles, 0, sizeof edge.profiles);
+    edge.profiles = (struct edge_profiles){.table = edge_profile_table_new(1), .owner = 1};
     edge.billed = edge_billed_new(1);
-    CHECK(edge.billed != NULL);
+    CHECK(edge.billed != NULL && edge.profiles.table != NULL);
 }
 
 void money_edge_close(void)
 {
     edge_billed_free(edge.billed);
+    edge_profile_table_release(edge.profiles.table);
 }
 
 /* ---- the facts ---- */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a worker learns of a route, and what it makes of a running answer (F53, F61). Times are
+ * What an edge learns of a route, and what it makes of a running answer (F53, F61). Times are
  * given, so nothing waits.
  */
 #include "edge/cost/output.h"
@@ -465,28 +465,6 @@ static void F53_a_broken_bound_counts_little_for_others_and_not_for_ever(void **
 }
 
 /* One org's calls to a cheap model say nothing about the answers of a dear one. */
-static void F53_each_model_of_a_route_has_its_profile(void **state)
-{
-    (void)state;
-    static struct edge_profiles t;
-    char name[16];
-    assert_int_equal(edge_profiles_read(&t, "takes no place")->reports, 0);
-    struct edge_profile *cheap = edge_profiles_find(&t, "cheap");
-    struct edge_profile *dear = edge_profiles_find(&t, "dear");
-    struct edge_profile *unpriced = edge_profiles_find(&t, "");
-    learn(cheap, PROFILE_REPORTS, usual);
-    assert_int_equal(dear->reports, 0);
-    assert_int_equal(unpriced->reports, 0);
-    for (unsigned i = 0; i < 2 * PROFILE_MODELS; i++) {
-        (void)snprintf(name, sizeof name, "m%u", i);
-        struct edge_profile *p = edge_profiles_find(&t, name);
-        assert_true(p != cheap && p != dear);
-        assert_ptr_equal(edge_profiles_read(&t, name), p);
-    }
-    assert_ptr_equal(edge_profiles_find(&t, "one more"), unpriced);
-    assert_ptr_equal(edge_profiles_find(&t, "cheap"), cheap);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -517,7 +495,6 @@ int main(void)
         cmocka_unit_test(F61_every_answer_asked_for_may_think_unseen),
         cmocka_unit_test(F61_a_word_has_at_least_a_token),
         cmocka_unit_test(F53_a_broken_bound_counts_little_for_others_and_not_for_ever),
-        cmocka_unit_test(F53_each_model_of_a_route_has_its_profile),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

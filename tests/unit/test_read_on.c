@@ -34,7 +34,7 @@ struct prompt {
 static uint64_t reading_ms_after(struct prompt prompt, const struct edge_dialect *dialect,
                                  const struct edge_meter *meter)
 {
-    static struct edge_profiles profiles;
+    struct edge_profiles profiles = {.table = edge_profile_table_new(1)};
     static const struct edge_config config;
     const struct edge_provider provider = {.kind = edge_kind_named("other"),
                                            .counters = EDGE_COUNTS_RESPONSES};
@@ -72,6 +72,7 @@ static uint64_t reading_ms_after(struct prompt prompt, const struct edge_dialect
     struct edge_reading reading = {0};
     while (answer.until_ms < LAST_MS && edge_reads_on(&t, &answer, &reading))
         answer.until_ms++;
+    edge_profile_table_release(profiles.table);
     return answer.until_ms - REPORT_MS;
 }
 
