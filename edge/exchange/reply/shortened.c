@@ -46,24 +46,22 @@ static void explain_bound(const struct edge_exchange *x, struct edge_error *e)
 {
     const struct edge_call *call = &x->request.call;
     const struct edge_constraints *k = &x->money.constraints;
+    const struct edge_bound *b = &x->money.bound;
     const char *field = call->dialect->bound_field;
     if (lacked_money(x))
         edge_error_add(e, "the money did not cover more when the call began. Ask an administrator "
                           "for more money.");
-    else if (k->strict && k->output == x->money.bound.max_output)
+    else if (k->strict && k->output == b->max_output)
         edge_error_add(e, "a strict limit on tokens does not allow more. Ask an administrator to "
                           "raise that limit.");
-    else if (call->max_output > 0)
+    else if (call->max_output > 0 || b->optional.nanos > b->amount_nanos)
         edge_error_add(e, "one call may hold only a share of the money that is left. Run fewer "
                           "calls at once, or ask an administrator for more money.");
-    else if (x->money.bound.reason == EDGE_HOLDS_unpriced)
+    else if ((b->flags & PROTO_RESERVE_UNPRICED) != 0)
         edge_error_add(e, "the request has none and the model has no price. Set a higher %s.",
                        field);
     else
-        edge_error_add(e,
-                       "the request has none and money must be held for the longest answer. Set "
-                       "a higher %s, or run fewer calls at once.",
-                       field);
+        edge_error_add(e, "the request has none. Set a higher %s.", field);
 }
 
 /* A stream that lacked money gets a budget's error, unless the ledger then names the ceiling
