@@ -128,15 +128,16 @@ static void answer_error(struct edge_exchange *x, struct head *h)
     add(h, "www-authenticate", e->status == 401 ? "Bearer" : NULL);
     add_charge(x, h);
     add_limits(x, e->status, h);
+    error.status = exchange_status_of_body(x);
     const size_t n = x->request.call.dialect->error(e, body, sizeof body);
     struct base_buf whole = {0};
     if (x->reply.at_bound)
         add(h, x->ctx->config->fields.max_output, exchange_own_bound(x, h->max_output));
     if (x->reply.at_bound &&
         exchange_write_partial(x, (struct proto_str){body, (uint32_t)n}, &whole))
-        http_reply_buf(x->request.http, e->status, h->field, h->n, &whole);
+        http_reply_buf(x->request.http, x->error.status, h->field, h->n, &whole);
     else
-        http_reply(x->request.http, e->status, h->field, h->n, body, n);
+        http_reply(x->request.http, x->error.status, h->field, h->n, body, n);
     base_buf_close(&whole);
 }
 

@@ -54,6 +54,13 @@ bool exchange_withhold_tool_end(struct edge_exchange *x, struct proto_str data)
     return withheld->tool_end;
 }
 
+int exchange_status_of_body(const struct edge_exchange *x)
+{
+    if (x->reply.at_bound && is_claude_code(x))
+        return (int)proto_code_http(PROTO_BUDGET_EXCEEDED);
+    return x->error.status;
+}
+
 /* ---- Cline ---- */
 
 void exchange_write_notice(struct edge_exchange *x)

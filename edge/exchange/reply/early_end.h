@@ -6,6 +6,7 @@
  *
  *   Claude Code  repeats the call unless a content block is complete, so it gets one. It also runs a
  *                truncated tool call once its block is complete, and then calls the model again.
+ *                It repeats a non-streaming call after a 400, unless the type is billing_error.
  *   Cline        repeats the call after any error event, and after a broken connection without text.
  *                It gets the message as text, and then a broken connection.
  *   opencode     repeats the call if the error has digits such as 500 anywhere, even in an amount.
@@ -21,6 +22,9 @@
  * whole. Takes each event after exchange_hide_end, and may add one to x->reply.out. Returns whether
  * the event is withheld. */
 bool exchange_withhold_tool_end(struct edge_exchange *x, struct proto_str data);
+
+/* Returns the status by which the body of x->error gets its type. */
+int exchange_status_of_body(const struct edge_exchange *x);
 
 /* Tells the client why its stream ends. Returns false if its connection must be cut after that. */
 bool exchange_write_early_end(struct edge_exchange *x);
