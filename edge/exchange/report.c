@@ -15,7 +15,7 @@ enum { CLIENT_LEFT = 499 }; /* above it the fault is ours, mostly a ledger that 
 static uint16_t status_of(const struct edge_exchange *x)
 {
     if (x->reply.at_bound && x->finish == FINISH_ANSWER)
-        return EXCHANGE_OUTPUT_LIMIT_STATUS;
+        return exchange_shortened_status(x);
     if (x->reply.error_status != 0 && x->finish == FINISH_ANSWER)
         return (uint16_t)x->reply.error_status;
     if (x->finish == FINISH_STREAM && x->reply.meter.failed) /* Its status came before its error. */

@@ -47,7 +47,7 @@ test('F84_a_stream_that_reaches_its_lowered_bound_is_reported', async () => {
 });
 
 test('F49_an_agent_run_as_written_stops_below_five_dollars', async () => {
-    script('claude', `while call '${bodyWith({ mock_tokens: 60_000 })}' >answer; do :; done; cat answer; exit 3`);
+    script('claude', `while call '${bodyWith({ mock_tokens: 60_000 })}' >answer || grep -q output_limit_reached answer; do :; done; cat answer; exit 3`);
     const [, line] = /```sh\n(.*)/.exec(readFileSync(join(root, 'docs/guides/agents.md'), 'utf8'));
     const { status, stdout, stderr } = await run('bash', ['-c', line], { env, cwd: machine.home, check: false, deadlineMs: 60_000 });
     const key = await keyOf(stderr);

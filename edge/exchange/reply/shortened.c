@@ -4,6 +4,8 @@
 #include "edge/dialect/length.h"
 #include "edge/exchange/exchange_state.h"
 
+enum { LIMIT_STATUS = 400 };
+
 /* ---- whether the answer has reached the bound ---- */
 
 static bool is_below_bound(const struct edge_exchange *x)
@@ -68,9 +70,8 @@ static void explain_bound(const struct edge_exchange *x, struct edge_error *e)
  * (edge/money/machine.c). A whole answer never does, because status 402 promises no charge. */
 static void record_error(struct edge_exchange *x)
 {
-    struct edge_error error = {.status = EXCHANGE_OUTPUT_LIMIT_STATUS,
-                               .type = "invalid_request_error",
-                               .code = EDGE_OUTPUT_LIMIT_CODE};
+    struct edge_error error = {
+        .status = LIMIT_STATUS, .type = "invalid_request_error", .code = EDGE_OUTPUT_LIMIT_CODE};
     if (exchange_ends_for_money(x))
         edge_error_of_code(&error, PROTO_BUDGET_EXCEEDED);
     error.message[0] = '\0';
@@ -163,6 +164,13 @@ void exchange_judge_end(struct edge_exchange *x)
 }
 
 /* ---- whole answers ---- */
+
+uint16_t exchange_shortened_status(const struct edge_exchange *x)
+{
+    if (lacked_money(x))
+        return (uint16_t)proto_code_http(PROTO_BUDGET_EXCEEDED);
+    return LIMIT_STATUS;
+}
 
 void exchange_refuse_shortened(struct edge_exchange *x)
 {

@@ -15,8 +15,6 @@
 #include "edge/exchange/step.h"
 #include "proto/base/buf.h"
 
-#define EXCHANGE_OUTPUT_LIMIT_STATUS 400
-
 /* Judges a metered event in the client's API, and may add events to x->reply.out. Returns whether
  * the event must not follow them. */
 bool exchange_hide_end(struct edge_exchange *x, struct proto_str data);
@@ -27,6 +25,9 @@ bool exchange_ends_for_money(const struct edge_exchange *x);
 /* Returns whether the edge has cut the stream only because its provider has ignored a bound that is
  * not the edge's. Such an answer is not shortened. */
 bool exchange_cuts_at_limit(const struct edge_exchange *x);
+/* Returns the status under which reports list a whole answer at the bound. They count a charged 402
+ * as cut short by a budget. */
+uint16_t exchange_shortened_status(const struct edge_exchange *x);
 /* Replaces FINISH_ANSWER by FINISH_ERROR if the answer has reached the bound. */
 void exchange_refuse_shortened(struct edge_exchange *x);
 /* Writes the body of that error to `out`, with the answer inside. `error` is the body without it.
