@@ -252,9 +252,11 @@ void cells_of_call(const struct screen *s, yyjson_mut_val *row)
         remark(s, row, screen_format(s, "budget %s", first_of(s, refusal, "label budget")));
     if (value_is_set(refusal, "guardrail"))
         remark(s, row, screen_format(s, "guardrail %s", value_text(s, refusal, "guardrail")));
-    if (is(last_try, "cause", "stopped") &&
-        yyjson_mut_get_uint(yyjson_mut_obj_get(row, "status")) == 402)
+    const uint64_t status = yyjson_mut_get_uint(yyjson_mut_obj_get(row, "status"));
+    if (is(last_try, "cause", "stopped") && status == 402)
         remark(s, row, "Holdfast cut the answer off when its money ran out");
+    else if (is(last_try, "cause", "stopped") && status == 400)
+        remark(s, row, "Holdfast's own output limit, or a guardrail, ended the answer");
     else if (value_is_set(last_try, "cause"))
         remark(s, row,
                screen_join(s, value_text(s, last_try, "provider"), ": ",
