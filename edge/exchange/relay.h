@@ -28,8 +28,7 @@ struct exchange_reply {
     bool began;          /* the client gets this stream, so no other try can follow */
     bool whole;          /* the provider's answer is complete, and so is its report of usage */
     bool host_known;     /* no further event is searched for the name of OpenRouter's host */
-    bool at_bound;       /* the answer has reached an output bound that lack of money has set */
-    bool end_hidden;     /* ... and the client has not got the provider's own end */
+    bool at_bound;       /* the answer has reached an output bound of the edge (shortened.h) */
     bool body_dropped;   /* the forwarded body was sent and freed */
     bool gives_way;      /* The client gets an earlier target's error in place of this one. */
     bool client_is_slow; /* the provider is paused until edge_exchange_writable */
