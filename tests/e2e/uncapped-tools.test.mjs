@@ -19,6 +19,7 @@ const APIS = {
     responses: {
         path: '/v1/responses',
         request: { model: 'gpt', stream: true, input: 'Research.', max_output_tokens: 200, tools: [{ type: 'web_search' }] },
+        limited: { max_tool_calls: 3 },
         capOf: (body) => body.max_tool_calls,
         start: event({ type: 'response.created', response: {} }),
         search: event({ type: 'response.output_item.added', item: { type: 'web_search_call' } }),
@@ -29,6 +30,7 @@ const APIS = {
     messages: {
         path: '/v1/messages',
         request: { model: 'claude', stream: true, max_tokens: 200, messages: [{ role: 'user', content: 'Research.' }], tools: [{ type: 'web_search_20250305', name: 'web_search' }] },
+        limited: { tools: [{ type: 'web_search_20250305', name: 'web_search', max_uses: 3 }] },
         capOf: (body) => body.tools[0].max_uses,
         start: event({ type: 'message_start', message: { usage: { input_tokens: 100, output_tokens: 1 } } }),
         // Each round may write up to max_tokens.
@@ -52,12 +54,13 @@ async function start(api, org, more) {
 async function research(api, calls, most) {
     const searches = calls.map(() => 0);
     calls.forEach((call) => call.stream().write(api.start));
-    await clock.pass(most * 1000, { stepMs: 500, each: () => clock.passedMs % 1000 === 0 && calls.forEach(({ response }, i) => {
-        if (!response.closed) {
+    for (let round = 0; round < most; round++) {
+        for (const [i, { response }] of calls.entries().filter(([, call]) => !call.response.closed)) {
             response.write(api.search);
             searches[i]++;
         }
-    }) });
+        await clock.pass(1000, { stepMs: 250 }); // An extend takes one tick of the edge, and a cut another.
+    }
     return searches;
 }
 
@@ -78,6 +81,7 @@ for (const [name, api] of Object.entries(APIS)) {
         assert.equal((await org.spent()).toFixed(6), billOf(api, 12).toFixed(6));
         const next = await start(api, org);
         assert.ok(await org.held() < 1.2 * first, 'later calls hold no margin');
+        assert.doesNotMatch(rig.cluster.edges.get(1).lines.join('\n'), /output_above_bound|above_count/);
         next.response.destroy();
     });
 
@@ -104,21 +108,23 @@ for (const [name, api] of Object.entries(APIS)) {
     });
 
     test(`a stream of ${name} with late headers holds three searches, and may search on`, async () => {
-        const org = await rig.org('1.2');
+        const org = await rig.org('2');
+        const limitedOrg = await rig.org('2');
         const call = await start(api, org);
+        const limited = await start(api, limitedOrg, api.limited);
         await clock.pass(60_000);
         const held = await org.held();
-        assert.ok(!call.response.closed && held > billOf(api, 3) && held < billOf(api, 4), `$${held}`);
+        assert.ok(!call.response.closed && held > billOf(api, 3) && held <= await limitedOrg.held(), `$${held}`);
+        limited.response.destroy();
         await research(api, [call], 3);
-        await until('a hold for a fourth search', async () => await org.held() > billOf(api, 4));
+        await until('a hold for a fourth search', async () => await org.held() > held + 4 * FOUND * INPUT);
         call.response.end(endAfter(api, 3));
         assert.doesNotMatch((await call.answer).text, /holdfast ended/);
     });
 
     test(`a stream of ${name} that a proxy gives up pays what it would with a limit of three`, async () => {
-        const capped = { max_tool_calls: 3 };
         const charges = [];
-        for (const more of [{}, name === 'responses' ? capped : { tools: [{ ...api.request.tools[0], max_uses: 3 }] }]) {
+        for (const more of [{}, api.limited]) {
             const org = await rig.org('20');
             const call = await start(api, org, more);
             await clock.pass(30_000);
