@@ -5,6 +5,7 @@
 #include "edge/money/floor.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
+#include "edge/money/rounds.h"
 #include "edge/money/tier.h"
 
 #include <sys/param.h>
@@ -50,9 +51,11 @@ static int64_t learn_report(const struct edge_try *t, const struct edge_answer *
 }
 
 /* If the answer had more tokens than were allowed, later holds rise. */
-static void check_output(const struct edge_try *t, int64_t tokens, struct edge_findings *found)
+static void check_output(const struct edge_try *t, const struct edge_answer *a, int64_t tokens,
+                         struct edge_findings *found)
 {
-    const int64_t bound = edge_call_all_output(t->call, t->bound->allowed_output);
+    const int64_t bound = edge_call_all_output(t->call, t->bound->allowed_output) +
+                          edge_rounds_added_output(t->call, t->bound, a->meter);
     if (!t->call->bounds_output || tokens <= bound)
         return;
     edge_habits_overran(&edge_try_lock_profile(t)->habits, t->caller,
@@ -63,6 +66,8 @@ static void check_output(const struct edge_try *t, int64_t tokens, struct edge_f
 
 static void check_count(const struct edge_try *t, int64_t input, struct edge_findings *found)
 {
+    if (t->call->uncaps_tools) /* No number of rounds is too high. */
+        return;
     int64_t counted = t->count.tokens;
     if (counted > 0 && t->call->parts.hosted > 0)
         counted = t->bound->input_tokens;
@@ -144,7 +149,7 @@ struct edge_findings edge_learn(const struct edge_try *t, const struct edge_answ
             !edge_answer_lacks_input(t, a, &units) && !edge_answer_lacks_output(t, a, &units);
         const int64_t tokens = reported ? learn_report(t, a, &units, &found)
                                         : edge_meter_least_output(t->call, t->bound, a->meter);
-        check_output(t, tokens, &found);
+        check_output(t, a, tokens, &found);
     }
     check_count(t, edge_units_input(&units), &found);
     found.priority_by_default = edge_tier_learn(t, &a->meter->usage);
