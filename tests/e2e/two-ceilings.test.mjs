@@ -20,7 +20,7 @@ const refusingEvent = (atS, data) => ({ bound: 4000, tokens: 4000, atS, end: { .
 const whole = { stream: false, bound: 4000, tokens: 4000 };
 const LATE = {
     'a 408 after 33 seconds': { ...whole, atS: 33, end: ENDS.status(408, 'all') },
-    'a 504 after 33 seconds': { ...whole, atS: 33, end: ENDS.status(504, 'all') },
+    'a 504 after 29 seconds': { ...whole, atS: 29, end: ENDS.status(504, 'all') },
     'an error event after 32 seconds': { bound: 4000, tokens: 4000, atS: 32, end: ENDS.event(TIMED_OUT) },
     'response.failed after 33 seconds': { bound: 4000, tokens: 4000, atS: 33, end: ENDS.event(failed(null)) },
     'response.failed with a report of zeros': { bound: 4000, tokens: 4000, atS: 33, end: ENDS.event(failed({ input_tokens: 0, output_tokens: 0 })) },
@@ -30,7 +30,7 @@ const LATE = {
 const EARLY = {
     "a proxy's 503 after 6 seconds": { ...whole, atS: 6, end: ENDS.status(503, 'all', { message: 'Service Unavailable' }) },
     "a proxy's 503 that repeats its status": { ...whole, atS: 6, end: ENDS.status(503, 'all', { status: 503, error: 'Service Unavailable' }) },
-    'a 504 after 29 seconds': { ...whole, atS: 29, end: ENDS.status(504, 'all') },
+    'a 504 after 20 seconds': { ...whole, atS: 20, end: ENDS.status(504, 'all') },
     "the provider's own 500 after 33 seconds": { ...whole, atS: 33, end: ENDS.status(500, 'made') },
     'an error event after 6 seconds': { bound: 4000, tokens: 4000, atS: 6, end: ENDS.event(TIMED_OUT) },
     'an event whose message names a rate limit': { bound: 4000, tokens: 4000, atS: 6, end: ENDS.event({ type: 'error', error: { message: 'rate_limit_exceeded' } }) },
