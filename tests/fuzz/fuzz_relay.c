@@ -253,8 +253,10 @@ static void begin_call(struct edge_exchange *x, unsigned api, unsigned upstream)
     x->request.alias = &alias;
     x->plan.tries = 1;
     x->money.bound.max_output = x->money.bound.most_output = 9;
-    if ((client.options & LOWERED) != 0)
+    if ((client.options & LOWERED) != 0) {
         x->money.constraints.wanted_nanos = x->money.constraints.output = x->money.bound.max_output;
+        x->money.bound.full_output = INT64_MAX;
+    }
     read_request(x, &apis[api]);
     x->money.bound.tells_context = x->request.call.stores;
     x->upstream = api < TRANSLATED_APIS ? apis[upstream].dialect : x->request.call.dialect;
