@@ -20,6 +20,6 @@ if(EXISTS ${releases_file})
     list(GET releases -1 last_release)
     add_custom_target(old-programs
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs ${last_release}
-        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs --machine-only ${first_release}
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs ${first_release}
         USES_TERMINAL)
 endif()

@@ -169,7 +169,7 @@ test('the runner builds only the last release and the first state machine, and t
     const files = ['first/bin/holdfast-machine', 'first/machine.sum', 'last/bin/holdfastctl'].map((name) => `build/old/${name}`);
     const build = 'has_history() { true; }; build_releases e2e';
     await withBuilds(dir, `mkdir -p build/old/{first,last}/bin; touch ${files.join(' ')}; ${build}`, env);
-    assert.equal(readFileSync(join(dir, 'e2e.log'), 'utf8'), 'last\n--machine-only first\n');
+    assert.equal(readFileSync(join(dir, 'e2e.log'), 'utf8'), 'last\nfirst\n');
 
     const { stdout } = await withBuilds(dir, `rm -r build; ${build}; find build -type f | sort`, env);
     assert.deepEqual(stdout.trim().split('\n'), files);

@@ -61,14 +61,14 @@ copy_release() {
     done
 }
 
-# build_release STAGE RELEASE MARK [OPTION]: builds programs of a release into build/old. The cache keeps
-# them for other work trees. MARK is the file that tools/old-programs writes last with this OPTION.
+# build_release STAGE RELEASE MARK: builds programs of a release into build/old. The cache keeps
+# them for other work trees. MARK is the file that tools/old-programs writes last.
 build_release() {
     local stage=$1 release=$2 mark=$3 kept
     kept=$cache/old-gcc$(cc -dumpversion)/$release
     copy_release "$kept" "build/old/$release" "$mark"
     [ -e "build/old/$release/$mark" ] || say "$stage: building the release $release"
-    if ! tools/old-programs "${@:4}" "$release" >>"$logs/$stage.log" 2>&1; then
+    if ! tools/old-programs "$release" >>"$logs/$stage.log" 2>&1; then
         stage_broke "$stage" "the build of the release $release"
         return 1
     fi
@@ -79,5 +79,5 @@ build_release() {
 build_releases() {
     has_history || return 0
     build_release "$1" "${releases[-1]}" bin/holdfastctl &&
-        build_release "$1" "${releases[0]}" machine.sum --machine-only
+        build_release "$1" "${releases[0]}" machine.sum
 }

@@ -15,8 +15,8 @@ import { run } from './process.mjs';
 export const NEW_LEVEL = Number(/PROTO_LEVEL_LATEST = (\d+)/.exec(readFileSync(join(root, 'proto/level.h'), 'utf8'))[1]);
 
 /** Runs tools/old-programs, which builds only at its first run in a clone. Returns the folder with the programs. */
-function build(release, ...options) {
-    const built = spawnSync(join(root, 'tools/old-programs'), [...options, release], { encoding: 'utf8' });
+function build(release) {
+    const built = spawnSync(join(root, 'tools/old-programs'), [release], { encoding: 'utf8' });
     if (built.status !== 0) {
         throw new Error(`this test needs the programs of the release ${release}:\n${built.error?.message ?? built.stderr}`);
     }
@@ -27,7 +27,7 @@ function build(release, ...options) {
 export const lastReleasePrograms = () => build(LAST_RELEASE.commit);
 
 /** The folder with holdfast-machine, the state machine of the first release. */
-export const firstReleaseMachine = () => build(RELEASES[0].commit, '--machine-only');
+export const firstReleaseMachine = () => build(RELEASES[0].commit);
 
 /** The date that a cluster's programs see. It runs on from where it was set. */
 export class Clock {

@@ -93,7 +93,7 @@ for (const release of ['12', '13']) {
         await system.online(`apt-get -q update && apt-get -qy install --no-install-recommends git
             git clone -q file:///srv/holdfast.git /srv/clone && /srv/clone/tools/setup`);
         const machine = await system.boot(), holdfast = new Holdfast(machine);
-        await machine.sh(`cd /srv/clone && tools/old-programs --machine-only b675346
+        await machine.sh(`cd /srv/clone && tools/old-programs b675346
             cmake --preset quick -DHOLDFAST_TESTS=OFF && cmake --build build/quick -j "$(nproc)"`, SLOW);
         const install = () => machine.sh('cmake --install /srv/clone/build/quick');
         await install();
