@@ -3,7 +3,7 @@
 
 #include "edge/base/config.h"
 #include "edge/dialect/path.h"
-#include "proto/base/hash.h"
+#include "proto/base/bytes.h"
 #include "proto/child_key.h"
 #include "proto/foreign.h"
 #include "proto/http/request.h"
@@ -33,10 +33,18 @@ static bool takes_foreign_keys(const struct edge_request *r)
 }
 
 /* A child key has its root's public part (proto/child_key.h). That is mixed into all bits, because
- * tables take their places from the number. */
+ * tables take their places from the number. The file of profiles stores such numbers, so this
+ * function must not change. */
 static uint64_t caller_of(const char public_part[PROTO_KEY_PUBLIC_LEN])
 {
-    return base_hash(0, public_part, PROTO_KEY_PUBLIC_LEN) | UINT64_C(1) << 63;
+    const uint64_t golden_ratio = 0x9e3779b97f4a7c15;
+    uint64_t number = 0;
+    for (size_t at = 0; at < PROTO_KEY_PUBLIC_LEN; at += sizeof(uint32_t)) {
+        number ^= base_get_le((const uint8_t *)public_part + at, sizeof(uint32_t));
+        number *= golden_ratio;
+        number ^= number >> 32;
+    }
+    return number | UINT64_C(1) << 63;
 }
 
 static bool parse_foreign(const char *key, struct edge_request *r, struct edge_error *error)
