@@ -55,8 +55,7 @@ test('F49_an_agent_run_as_written_stops_below_five_dollars', async () => {
     assert.ok(key.revoked && key.spent > 4 && key.spent <= 5, key.spent);
     assert.match(stdout, new RegExp(`'${key.label}' budget has \\$0\\.\\d+ of \\$5.00 left`));
     const { usage: [{ calls }] } = await machine.ctl('usage', '--key', key.label);
-    assert.equal(stderr, 'holdfast-run: responses that a budget or limit has cut short: 1\n' // The last answer reaches its lowered limit.
-        + `holdfast-run: ${key.label} spent $${key.spent} of $5.00; calls: ${calls}, refused: 1\n`);
+    assert.equal(stderr, `holdfast-run: ${key.label} spent $${key.spent} of $5.00; calls: ${calls}, refused: 1\n`);
     assert.ok((await budgetOf(key))?.deleted ?? true, 'the budget no longer counts for the limit of budgets');
 });
 
