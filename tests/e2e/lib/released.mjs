@@ -53,7 +53,7 @@ export class Clock {
 /** An edge trusts only journals of the machine's present boot that are no copies. This makes them such journals. */
 export function adoptJournals(dir, bootId = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8')) {
     const [BOOT_ID_AT, INODE_AT] = [16, 56]; // in struct journal_start
-    for (const name of existsSync(dir) ? readdirSync(dir) : []) {
+    for (const name of existsSync(dir) ? readdirSync(dir).filter((each) => each.endsWith('.journal')) : []) {
         const path = join(dir, name), bytes = readFileSync(path);
         bytes.fill(0, BOOT_ID_AT, INODE_AT).write(bootId, BOOT_ID_AT);
         if (bytes.readBigUInt64LE(INODE_AT) !== 0n) { // Earlier releases note no inode.
