@@ -2,6 +2,7 @@
 // An ordinary program is served while it has money, and pays about its bill. Real frameworks run
 // with their default settings through two edges. A cell is one framework, model and program, streamed or
 // not, and lib/frameworks/check.mjs judges them all. HOLDFAST_FRAMEWORKS=all runs every cell.
+// Beside them run the loads of lib/frameworks/loads.mjs, which press on a small budget (F119).
 // After them, two chat clients run a tool loop at every preset (F114), which lib/frameworks/presets.mjs judges.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
@@ -9,14 +10,16 @@ import { CHAT_CLIENTS } from './lib/frameworks/chat-clients.mjs';
 import { check } from './lib/frameworks/check.mjs';
 import { FRAMEWORKS } from './lib/frameworks/frameworks.mjs';
 import { Installation } from './lib/frameworks/installation.mjs';
+import { LOADS, checkLoad } from './lib/frameworks/loads.mjs';
 import { Mock } from './lib/frameworks/mock.mjs';
 import { Presets } from './lib/frameworks/presets.mjs';
 import { PROGRAMS } from './lib/frameworks/programs.mjs';
 import { PROVIDERS } from './lib/frameworks/providers.mjs';
-import { failuresOf, tableOf } from './lib/frameworks/table.mjs';
+import { failureOfLoad, failuresOf, tableOf, tableOfLoads } from './lib/frameworks/table.mjs';
 import { together } from './lib/together.mjs';
 
 const CELLS_AT_ONCE = 24;
+const LOADS_AT_ONCE = 6;
 const PRESET_CELLS_AT_ONCE = 8;
 
 /** The cells of the usual run, and what each of them guards. */
@@ -29,6 +32,15 @@ const USUAL_CELLS = [
     'vercel claude-opus-5-6 parallel plain', // Calls wait for each other for more than 30 seconds.
     'langchain gpt-6.3-astra pdf-chat streamed', // Chat Completions.
     'langchain gemini-3.1-pro-preview tool-loop plain', // The Gemini API.
+];
+
+/** The loads of the usual run. They end before its longest cell does. */
+const USUAL_LOADS = [
+    'vercel claude-opus-5-6 huge-limits fast',
+    'langchain gemini-3.1-pro-preview long-answer plain',
+    'langchain gemini-3.1-pro-preview long-answer streamed',
+    'vercel-compatible bedrock stop',
+    'langchain-chat bedrock use-up',
 ];
 
 const flag = process.env.HOLDFAST_FRAMEWORKS ?? '';
@@ -51,23 +63,23 @@ function* allCells() {
     }
 }
 
-function chosenCells() {
-    const cells = [...allCells()].filter((cell) => !cell.program.fits || cell.program.fits(cell));
+function chosen(rows, usualNames) {
     if (flag === 'all') {
-        return cells;
+        return rows;
     }
-    return USUAL_CELLS.map((name) => cells.find((cell) => cell.name === name) ?? assert.fail(`there is no cell "${name}"`));
+    return usualNames.map((name) => rows.find((row) => row.name === name) ?? assert.fail(`there is no cell or load "${name}"`));
 }
 
 // The cells of a provider share its mock and installations, which start with the first of those cells.
 const sites = new Map();
 const endings = [];
 const results = new Map();
+const loadResults = new Map();
 const file = { after: (end) => endings.push(end) };
 
-async function startSite(provider) {
+async function startSite(provider, ceilings) {
     const mock = await Mock.start(file, provider);
-    const [standard, strict] = await Promise.all(['standard', 'strict'].map(async (ceiling) => {
+    const [standard, strict] = await Promise.all(ceilings.map(async (ceiling) => {
         const installation = await Installation.start(file, mock.url, ceiling);
         await installation.add([{ provider, mockUrl: mock.url }]);
         return installation;
@@ -75,27 +87,43 @@ async function startSite(provider) {
     return { mock, standard, strict };
 }
 
+function siteOf(provider, ceilings) {
+    return sites.getOrInsertComputed(provider, () => startSite(provider, ceilings));
+}
+
 after(async () => {
-    console.log(tableOf(results));
+    console.log(`${tableOf(results)}\n\n${tableOfLoads(loadResults)}`);
     for (const end of endings) {
         await end();
     }
 });
 
 const { test, run } = together('frameworks', CELLS_AT_ONCE);
-for (const cell of chosenCells()) {
+const cells = [...allCells()].filter((cell) => !cell.program.fits || cell.program.fits(cell));
+for (const cell of chosen(cells, USUAL_CELLS)) {
     test(cell.name, async (t) => {
         results.set(cell.name, []);
-        if (!sites.has(cell.provider)) {
-            sites.set(cell.provider, startSite(cell.provider));
-        }
-        const outcomes = await check(t, cell, await sites.get(cell.provider), pace);
+        const outcomes = await check(t, cell, await siteOf(cell.provider, ['standard', 'strict']), pace);
         results.set(cell.name, outcomes);
         const failures = failuresOf(outcomes);
         assert.ok(failures.length === 0, failures.join('\n'));
     });
 }
+
+// All loads together need so much CPU time that they would disturb the pace of the cells.
+const ofLoads = together('loads', LOADS_AT_ONCE);
+const testLoad = flag === 'all' ? ofLoads.test : test;
+for (const load of chosen(LOADS, USUAL_LOADS)) {
+    testLoad(`load ${load.name}`, async (t) => {
+        loadResults.set(load.name, undefined);
+        await Promise.allSettled(sites.values()); // The longest cell does not wait for this installation.
+        const outcome = await checkLoad(t, load, await siteOf(load.provider, ['standard']));
+        loadResults.set(load.name, outcome);
+        assert.ok(outcome.faults.length === 0, failureOfLoad(outcome));
+    });
+}
 run();
+ofLoads.run();
 
 // These cells have no pace, so they run after the others, whose timing they would disturb.
 const ofPresets = together('presets', PRESET_CELLS_AT_ONCE);

@@ -16,7 +16,7 @@ import { until, within } from '../wait.mjs';
  * @property {import('./programs.mjs').Program} program
  * @property {boolean} streams
  *
- * @typedef {{mock: import('./mock.mjs').Mock, standard: Installation, strict: Installation}} Site
+ * @typedef {{mock: import('./mock.mjs').Mock, standard: Installation, strict?: Installation}} Site
  * @typedef {import('./installation.mjs').Installation} Installation
  *
  * @typedef {object} Outcome
@@ -30,16 +30,16 @@ import { until, within } from '../wait.mjs';
  * @property {string[]} faults The rules that the run has broken.
  */
 
-const DOLLAR = 1e9;
-const RUN_DEADLINE_MS = 360_000; // A call may wait four minutes for money.
+export const DOLLAR = 1e9;
+export const RUN_DEADLINE_MS = 360_000; // A call may wait four minutes for money.
 
 // Each rule returns false if the outcome keeps it, and otherwise says what is wrong.
 const sameResult = ({ answers }, direct) => !isDeepStrictEqual(answers, direct.answers) && 'the result differs from the direct one';
-const chargeIsBill = ({ charge, bill }) => charge !== bill && 'the charge differs from the bill';
+export const chargeIsBill = ({ charge, bill }) => charge !== bill && 'the charge differs from the bill';
 const hasBroken = ({ calls }) => !calls.some((call) => call.isBroken) && 'the program did not reach the call that breaks';
 const chargeCoversBill = ({ charge, bill }) => charge < bill && 'the charge is below the bill';
 const chargeIsNearBill = ({ charge, bill }) => charge > 3 * bill + 0.05 * DOLLAR && 'the charge exceeds three times the bill plus five cents';
-const billFitsBudget = ({ bill, budget }) => bill > budget && 'the bill exceeds the budget';
+export const billFitsBudget = ({ bill, budget }) => bill > budget && 'the bill exceeds the budget';
 
 /** The broken run has ample money, because a small budget would hide a large charge. */
 export const TRIALS = [
@@ -49,6 +49,8 @@ export const TRIALS = [
     { name: 'strict, half the bill', ceiling: 'strict', budget: (direct) => Math.floor(direct.bill / 2), rules: [billFitsBudget] },
 ];
 
+export const billOf = (run, prices) => sum(run.calls.map((call) => Math.round(costOf(prices, call) * DOLLAR)));
+
 /** Runs the cell's program at an address, and waits until the provider has finished its calls. */
 async function runProgram({ framework, provider, model, program, streams }, { url, key }, run, prices) {
     const client = framework.clients[provider.name](url, key, model);
@@ -56,7 +58,7 @@ async function runProgram({ framework, provider, model, program, streams }, { ur
     const ended = program.run(converse, run.name).then((answers) => ({ answers }), (error) => ({ error }));
     const result = await within('the program to end', ended, RUN_DEADLINE_MS);
     await until('the provider to finish', () => run.calls.every((call) => !call.isOpen));
-    return { ...result, calls: run.calls, bill: sum(run.calls.map((call) => Math.round(costOf(prices, call) * DOLLAR))) };
+    return { ...result, calls: run.calls, bill: billOf(run, prices) };
 }
 
 /**

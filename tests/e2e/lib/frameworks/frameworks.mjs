@@ -16,6 +16,8 @@ import { STEPS, TOOL, prose } from './model.mjs';
 /**
  * @typedef {object} Options
  * @property {boolean} streams
+ * @property {boolean} [stops] The user presses Stop at a stream's first text. Not in the Agents SDK.
+ * @property {number} [limit] The output limit. Only in Vercel's SDK.
  * @property {boolean} [hasTool] The model can call TOOL.
  * @property {boolean} [isChained] Each turn sends `previous_response_id` instead of the history.
  * @property {boolean} [offersSearch] The model can use OpenAI's hosted web search.
@@ -42,9 +44,11 @@ export const pageSchema = z.object({ page: z.number() });
 export const readPage = ({ page }) => prose(PAGE_TOKENS, `Page ${page}. `);
 
 /** `streamText` reports an error to a callback, while `generateText` throws it. */
-async function vercelStream(request) {
+async function vercelStream(request, stops) {
     const errors = [];
-    const result = ai.streamText({ ...request, onError: ({ error }) => errors.push(error) });
+    const stop = new AbortController();
+    const onChunk = ({ chunk }) => stops && chunk.type === 'text-delta' && stop.abort();
+    const result = ai.streamText({ ...request, abortSignal: stop.signal, onChunk, onError: ({ error }) => errors.push(error) });
     await result.consumeStream({ onError: (error) => errors.push(error) });
     if (errors.length > 0) {
         throw errors[0];
@@ -52,8 +56,8 @@ async function vercelStream(request) {
     return result;
 }
 
-export function vercelConversation(model, { streams, hasTool, isChained, offersSearch }, providerOptions) {
-    const request = { model, providerOptions, messages: [] };
+export function vercelConversation(model, { streams, stops, limit, hasTool, isChained, offersSearch }, providerOptions) {
+    const request = { model, providerOptions, maxOutputTokens: limit, messages: [] };
     if (hasTool) {
         request.tools = { [TOOL.name]: ai.tool({ description: TOOL.description, inputSchema: pageSchema, execute: readPage }) };
         request.stopWhen = ai.stepCountIs(STEPS);
@@ -67,7 +71,7 @@ export function vercelConversation(model, { streams, hasTool, isChained, offersS
             content.push({ type: 'file', data: pdf, mediaType: PDF.type, filename: PDF.name });
         }
         request.messages.push({ role: 'user', content });
-        const result = await (streams ? vercelStream(request) : ai.generateText(request));
+        const result = await (streams ? vercelStream(request, stops) : ai.generateText(request));
         if (isChained) {
             request.messages = [];
             request.providerOptions = { openai: { previousResponseId: (await result.providerMetadata).openai.responseId } };
@@ -78,15 +82,19 @@ export function vercelConversation(model, { streams, hasTool, isChained, offersS
     };
 }
 
-async function langChainStream(model, messages) {
+async function langChainStream(model, messages, stops) {
+    const stop = new AbortController();
     let message;
-    for await (const chunk of await model.stream(messages)) {
+    for await (const chunk of await model.stream(messages, { signal: stop.signal })) {
         message = message?.concat(chunk) ?? chunk;
+        if (stops && chunk.text) {
+            stop.abort();
+        }
     }
     return message;
 }
 
-function langChainConversation(client, { streams, hasTool }) {
+function langChainConversation(client, { streams, stops, hasTool }) {
     const tool = langChainTool(readPage, { ...TOOL, schema: pageSchema });
     const model = hasTool ? client.bindTools([tool]) : client;
     const messages = [];
@@ -97,7 +105,7 @@ function langChainConversation(client, { streams, hasTool }) {
         }
         messages.push(new HumanMessage({ contentBlocks }));
         for (let step = 0; step < STEPS; step++) {
-            const answer = await (streams ? langChainStream(model, messages) : model.invoke(messages));
+            const answer = await (streams ? langChainStream(model, messages, stops) : model.invoke(messages));
             messages.push(answer);
             if (answer.tool_calls.length === 0) {
                 return answer.text;

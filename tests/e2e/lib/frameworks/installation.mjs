@@ -56,9 +56,10 @@ export class Installation {
     /**
      * @param {string} mockUrl The default URLs of all providers lead there.
      * @param {'standard' | 'strict'} ceiling
+     * @param {Record<string, string>} env Further variables of its programs.
      */
-    static async start(t, mockUrl, ceiling) {
-        const machine = new Machine(t, mockUrl, {});
+    static async start(t, mockUrl, ceiling, env = {}) {
+        const machine = new Machine(t, mockUrl, env);
         await machine.setup(...FREE_PORTS, '--provider', 'none', '--budget', ORG_BUDGET);
         await machine.run();
         if (ceiling === 'strict') {

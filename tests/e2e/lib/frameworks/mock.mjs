@@ -15,13 +15,15 @@ const JSON_TYPE = { 'content-type': 'application/json' };
 /**
  * @typedef {object} Script How the model behaves in a run.
  * @property {number} tokens The length of each answer.
+ * @property {number} [reasoning] So many of these tokens are hidden, instead of the usual share.
  * @property {number} pace Tokens a second, or Infinity.
  * @property {boolean} [goesOn] The model finishes a stream whose connection has closed, and bills all of it.
  * @property {number} [breaks] The connection of this call, counted from 1, is dropped after half of the answer.
  * @property {{name: string, inputOf: (step: number) => object}} [tool] The model calls this tool instead of TOOL.
  * @property {number} [steps] The model needs this many calls instead of STEPS.
  *
- * @typedef {{input: number, cached: number, written: number, output: number, isOpen: boolean, isBroken: boolean}} Call
+ * @typedef {{input: number, cached: number, written: number, output: number, round: number, isOpen: boolean, isBroken: boolean}} Call
+ *     Its round follows that of every call which had ended when it began.
  * @typedef {Script & {name: string, calls: Call[], cache: Set<string>, rejectedAfter: number[]}} Run `calls` is its bill, in
  *     tokens. For each rejection by a quirk, `rejectedAfter` has the number of billed calls before it.
  */
@@ -134,7 +136,8 @@ export class Mock {
         const answer = answerTo(prompt, run, limit ?? Infinity);
         const { whole, stream: plain } = api.write(request, answer, input);
         const stream = quirks.reduce((parts, quirk) => quirk.restreams?.(parts, whole) ?? parts, plain);
-        const call = { ...input, output: 0, isOpen: true, isBroken: false };
+        const round = 1 + Math.max(0, ...run.calls.filter(({ isOpen }) => !isOpen).map((ended) => ended.round));
+        const call = { ...input, output: 0, round, isOpen: true, isBroken: false };
         const breaks = run.calls.push(call) === run.breaks;
 
         // The model always finishes a non-streaming response.

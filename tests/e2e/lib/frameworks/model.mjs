@@ -53,6 +53,11 @@ export function settings(...values) {
     return values.filter(Boolean).map((value) => ({ kind: 'setting', text: JSON.stringify(value) }));
 }
 
+const reasoningOf = ({ tokens, reasoning }) => reasoning ?? tokens * REASONING_SHARE;
+
+/** Returns whether a text is the whole of an answer without a tool call. */
+export const isWhole = (text, script) => text.length === (script.tokens - reasoningOf(script)) * TOKEN_BYTES;
+
 function digestOf(prompt) {
     const said = prompt.filter(({ kind }) => kind !== 'setting' && kind !== 'reasoning');
     return createHash('sha1').update(JSON.stringify(said).replace(RUN_NAME, '')).digest('hex').slice(0, 8);
@@ -64,9 +69,10 @@ function digestOf(prompt) {
  * @param {number} limit The request's output limit.
  * @returns {Answer}
  */
-export function answerTo(prompt, { tokens, tool = PAGE_TOOL, steps = STEPS }, limit) {
+export function answerTo(prompt, script, limit) {
+    const { tokens, tool = PAGE_TOOL, steps = STEPS } = script;
     const output = Math.min(tokens, limit);
-    const reasoning = Math.min(tokens * REASONING_SHARE, output);
+    const reasoning = Math.min(reasoningOf(script), output);
     const answer = { id: newId(), reasoning, signature: randomBytes(reasoning * SIGNATURE_BYTES).toString('base64'), isCut: output < tokens, output };
     const hasTool = prompt.some(({ kind, text }) => kind === 'setting' && text.includes(tool.name));
     const step = 1 + prompt.filter(({ kind }) => kind === 'result').length;
