@@ -12,7 +12,7 @@ export const MODEL_OUTPUT = 128_000;
 export const ANSWER_TOKENS = 2400;
 
 const SECTIONS = `
-[provider gateway]\nbase_url = $URL
+[provider gateway]\nbase_url = $URL\nbills_all = auto
 [route relayed]\nprovider = gateway\nprice_model = big
 [route capped]\nprovider = gateway\nprice_model = big\nmax_output = 40000
 [provider stopping]\nbase_url = $URL\nbills_all = false
@@ -88,7 +88,7 @@ export async function startGated(t, settings) {
         async function block(text, dollars) {
             const n = 10;
             const result = call(text, Math.floor(nanos(dollars) / PRICE.output / n), { edge: 2, n });
-            await arrival(text);
+            await Promise.race([arrival(text), result.then((early) => assert.fail(`the call has ended with ${early[0]}`))]);
             return async (how) => {
                 await serve(text, how);
                 assert.deepEqual(await result, [200, null]);
