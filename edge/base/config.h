@@ -76,7 +76,7 @@ struct edge_config {
     struct edge_field_names fields;
     int64_t settle_wait_ms;
     int64_t hold_wait_ms;
-    int64_t hold_wait_max_ms; /* A non-streaming call may wait so long in all (money/remedy.h). */
+    int64_t hold_wait_max_ms; /* for a call whose hold cannot grow (money/remedy.h) */
     int64_t drain_delay_ms; /* Above 0, other edges take over when this one stops. */
     int64_t drain_timeout_ms;
     int64_t default_max_output;

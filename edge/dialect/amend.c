@@ -303,7 +303,10 @@ static const char *change_own_bound(const struct edge_call *call, const struct e
         return "no output bound";
     }
     const int64_t named = names_window(words) ? 0 : largest_number(words, max_output - 1);
-    amends->lower_bound = named >= BOUND_LEAST ? named : (max_output + 1) / 2;
+    if (named >= BOUND_LEAST)
+        amends->lower_bound = amends->named_bound = named;
+    else
+        amends->lower_bound = (max_output + 1) / 2;
     amends->lowered++;
     return "a lower output bound";
 }

@@ -154,6 +154,7 @@ struct edge_amends {
     bool endless;        /* ... and no refusal has shown that the window is a tighter one */
     unsigned lowered;    /* how often it has lowered its bound */
     int64_t lower_bound; /* it adds this one; 0: its usual one */
+    int64_t named_bound; /* The provider has named this as its highest bound. 0: it has not. */
     bool blank_reasoning; /* A translation gives each assistant's message a reasoning_content. */
     bool in_vain;        /* a refusal came again after its change, so nothing is remembered */
 };

@@ -146,6 +146,14 @@ static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
     return goes_on_unread(t, a) && !may_be_usual;
 }
 
+/* Returns whether the edge has had to close the call because of what its client did, such as leaving
+ * when no more calls can be read on. A client must not get an optional part for less that way. */
+static bool is_closed_for_client(const struct edge_answer *a)
+{
+    const bool by_client = edge_end_is_deserted(a->end) || a->stalled;
+    return by_client && edge_end_is_closed(a->end) && !a->shut_down;
+}
+
 /* Returns the most tokens that the text and the time allow. */
 static int64_t shown_output(const struct edge_answer *a)
 {
@@ -174,6 +182,8 @@ int64_t edge_estimate_output(const struct edge_try *t, const struct edge_answer 
     const int64_t each = ignores_bound ? b->most_output : b->allowed_output;
     const int64_t most = call->choices * each + call->extra_output + added;
     int64_t shown = shown_output(a);
+    if (runs_to_end(t, a) && is_closed_for_client(a))
+        return most;
     if (runs_to_end(t, a)) {
         const int64_t optional = b->max_output - edge_limit_assumed(t);
         shown = MAX(shown, most - optional * (call->choices + edge_limit_repeats(call)));

@@ -10,15 +10,10 @@ enum {
 
 /* ---- which rule applies ---- */
 
-static bool can_set_bound(const struct edge_call *call)
-{
-    return call->bounds_output && call->lifted_output == 0 && !call->amends.no_bound;
-}
-
 static bool has_default_bound(const struct edge_try *t)
 {
-    return can_set_bound(t->call) && t->call->max_output == 0 && t->route->max_output == 0 &&
-           !t->config->sets_max_output;
+    return edge_limit_can_be_set(t->call) && t->call->max_output == 0 &&
+           t->route->max_output == 0 && !t->config->sets_max_output;
 }
 
 /* A translation leaves fallback and tool models out. */
@@ -51,7 +46,7 @@ static bool may_exceed_default(const struct edge_try *t)
 
 static bool has_optional_part(const struct edge_try *t)
 {
-    if (grows(t) || !can_set_bound(t->call))
+    if (grows(t) || !edge_limit_can_be_set(t->call))
         return false;
     if (t->call->max_output > 0)
         return t->call->max_output > EDGE_MINIMUM_OUTPUT;
@@ -84,11 +79,11 @@ static int64_t highest_bound(const struct edge_try *t, const struct edge_price *
 static int64_t full_output(const struct edge_try *t, int64_t usual, uint32_t model_max)
 {
     const struct edge_amends *amends = &t->call->amends;
-    if (!can_set_bound(t->call))
+    if (!edge_limit_can_be_set(t->call))
         return 0;
     int64_t longest = model_max > 0 ? model_max : INT64_MAX;
-    if (amends->lowered > 0)
-        longest = MIN(longest, amends->lower_bound);
+    if (amends->named_bound > 0)
+        longest = MIN(longest, amends->named_bound);
     return has_default_bound(t) ? longest : MIN(usual, longest);
 }
 

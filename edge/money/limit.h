@@ -29,6 +29,12 @@ enum {
     EDGE_MINIMUM_TEXT = 4096, /* The minimum also leaves this beyond the thinking budget. */
 };
 
+/* Returns whether the edge can change the output bound that the provider obeys. */
+static inline bool edge_limit_can_be_set(const struct edge_call *call)
+{
+    return call->bounds_output && call->lifted_output == 0 && !call->amends.no_bound;
+}
+
 /* Returns whether the call is a stream whose bound is raised, if the model can write more. */
 bool edge_limit_may_raise(const struct edge_try *t);
 /* Sets the output bounds of `b`, which is the try's. `price` is NULL for a model without a price.

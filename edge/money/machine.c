@@ -464,32 +464,21 @@ static enum edge_money_state on_dismissed(struct step *s)
 }
 
 /* A provider bills a whole answer anyway. A key's holder can revoke its child keys, and must not get
- * a free answer that way. At a provider that bills all, a cut pays for all. */
+ * a free answer that way. */
 static enum edge_money_state on_barred(struct step *s)
 {
     const struct edge_try *t = s->t;
-    const bool reads_on = s->event->parting.is_revoked && edge_try_is_unstoppable(t) &&
-                          !t->route->provider->bills_all;
+    const bool reads_on = s->event->parting.is_revoked && edge_try_is_unstoppable(t);
     if (t->call->stream && !reads_on)
         return act(s, EDGE_DO_cut, EDGE_IS_running);
     return on_dismissed(s);
 }
 
-/* Returns whether a close would leave output unpaid, and would not stop the provider. Under
- * `bills_all`, a closed stream pays its whole bound. */
-static bool outlives_cut(const struct edge_try *t, const struct edge_answer *a)
-{
-    if (!t->call->stream)
-        return false;
-    if (t->route->provider->bills_all)
-        return edge_grow_is_past_hold(t->call, t->bound, a->meter);
-    return edge_try_may_go_on(t);
-}
-
-/* Only the end of such a stream tells its cost, so the edge reads on without the client. */
+/* If a close would not stop the provider, only the end of a stream tells its cost. So the edge reads
+ * on without the client. */
 static enum edge_money_state on_cut(struct step *s)
 {
-    if (!outlives_cut(s->t, s->facts->answer))
+    if (!s->t->call->stream || !edge_try_may_go_on(s->t))
         return act(s, EDGE_DO_stop, EDGE_IS_running);
     if (s->m->end.client != EDGE_CLIENT_WAITS || s->event->parting.awaits_review)
         return go_on(s);

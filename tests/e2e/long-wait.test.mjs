@@ -25,7 +25,7 @@ test('calls get their minimum after three minutes in which no hold has ended, an
     assert.equal(await waiting(), 3);
     await end();
     assert.deepEqual(await Promise.all(['own', 'plain', 'stream'].map((text) => serve(text, { tokens: 1 }))), Array(3).fill(MINIMUM));
-    assert.deepEqual(await Promise.all(results), Array(3).fill([200, String(MINIMUM)]));
+    assert.deepEqual(await Promise.all(results), [[200, String(MINIMUM)], [200, String(MINIMUM)], [200, null]]); // The stream got its headers while it waited.
 });
 
 for (const [model, price, ceiling, rounds] of [['at25', 25_000, 'budget', 3], ['at50', 50_000, 'budget', 5], ['at50', 50_000, 'credit', 5]]) {

@@ -56,9 +56,14 @@ static void explain_bound(const struct edge_exchange *x, struct edge_error *e)
     else if (k->strict && k->output == b->max_output)
         edge_error_add(e, "a strict limit on tokens does not allow more. Ask an administrator to "
                           "raise that limit.");
-    else if (call->max_output > 0 || b->optional.nanos > b->amount_nanos)
+    else if (call->max_output > 0)
         edge_error_add(e, "one call may hold only a share of the money that is left. Run fewer "
                           "calls at once, or ask an administrator for more money.");
+    else if (b->optional.nanos > b->amount_nanos)
+        edge_error_add(e,
+                       "one call may hold only a share of the money that is left. Set a higher %s, "
+                       "run fewer calls at once, or ask an administrator for more money.",
+                       field);
     else if ((b->flags & PROTO_RESERVE_UNPRICED) != 0)
         edge_error_add(e, "the request has none and the model has no price. Set a higher %s.",
                        field);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the table of profiles (profile_table.h) in the file `profiles`, for later processes. Several
+ * Keeps the table of profiles (edge/cost/profile_table.h) in the file `profiles`, for later processes. Several
  * processes may use one file, as during a hand-over: each takes the rows that another has saved
  * later, unless it has changed them itself since its own last save.
  *
  * A missing or damaged file means that nothing was learned. A file with a higher format number is
  * neither read nor replaced. These functions block, so no worker may call them. Other threads may.
  */
-#ifndef HOLDFAST_EDGE_COST_PROFILE_FILE_H
-#define HOLDFAST_EDGE_COST_PROFILE_FILE_H
+#ifndef HOLDFAST_EDGE_HANDOVER_PROFILE_FILE_H
+#define HOLDFAST_EDGE_HANDOVER_PROFILE_FILE_H
 
 #include "edge/cost/profile_table.h"
 

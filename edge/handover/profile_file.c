@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/cost/profile_file.h"
+#include "edge/handover/profile_file.h"
 
 #include "edge/cost/profile_format.h"
 #include "proto/base/atomic_file.h"
