@@ -32,6 +32,7 @@ const USUAL_CELLS = [
     'vercel claude-opus-5-6 parallel plain', // Calls wait for each other for more than 30 seconds.
     'langchain gpt-6.3-astra pdf-chat streamed', // Chat Completions.
     'langchain gemini-3.1-pro-preview tool-loop plain', // The Gemini API.
+    'langchain gemini-3.1-pro-preview pdf-chat streamed', // A stream that ends early does not end the user's process.
 ];
 
 /** The loads of the usual run. They end before its longest cell does. */

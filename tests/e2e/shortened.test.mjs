@@ -84,8 +84,7 @@ test('F119 an answer at the edge\'s own limit', async (file) => {
             for (const streams of [false, true]) {
                 await file.test(`${framework} raises an error for ${streams ? 'a stream' : 'a non-streaming call'} to ${name}`, async () => {
                     const error = await failure(name, (key, model) => converse(client(url, key, model), { streams })('Write.'));
-                    // That client's old SDK reads no error event.
-                    assert.match(inspect(error), streams && framework === 'langchain' && name === 'gemini' ? /Failed to parse stream/ : INCOMPLETE);
+                    assert.match(inspect(error), INCOMPLETE);
                 });
             }
         }

@@ -59,13 +59,21 @@ static bool is_cline(const struct edge_exchange *x)
     return memmem(body, n, prompt, strlen(prompt)) != NULL;
 }
 
-/* Google's older SDKs ignore an error event, and Gemini CLI and LangChain have such versions. They
- * fail at a bare error, which Google itself sends. */
+/* Google's older SDKs ignore an error event, and Gemini CLI has such a version. They fail at a bare
+ * error, which Google itself sends. */
 static bool needs_bare_error(const struct edge_exchange *x)
 {
     return x->request.call.dialect->error == edge_gemini_error &&
            (header_begins(x, "user-agent", "GeminiCLI") ||
             http_request_header(x->request.http, "x-goog-api-client") != NULL);
+}
+
+/* That is @google/generative-ai, which LangChain JS uses. It ignores an error event, too. But a bare
+ * error or an abort also rejects a promise that LangChain does not await, which ends the process. */
+static bool has_first_google_sdk(const struct edge_exchange *x)
+{
+    const char *clients = http_request_header(x->request.http, "x-goog-api-client");
+    return clients != NULL && strstr(clients, "genai-js/") != NULL;
 }
 
 /* These agents stream again only after a broken connection. After an error event, opencode gives
@@ -106,7 +114,7 @@ enum exchange_signal exchange_signal_of(const struct edge_exchange *x)
     if (!is_cut && x->finish != FINISH_BROKEN)
         return SIGNAL_EVENTS;
     if (needs_bare_error(x) && !exchange_cuts_at_limit(x))
-        return SIGNAL_BARE_ERROR;
+        return has_first_google_sdk(x) ? SIGNAL_BARE_PART : SIGNAL_BARE_ERROR;
     if (!is_cut && needs_abort(x))
         return SIGNAL_ABORT;
     if ((is_cut || x->reply.at_bound) && !exchange_client_may_retry(x))

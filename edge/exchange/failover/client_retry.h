@@ -19,6 +19,7 @@ bool exchange_client_may_retry(const struct edge_exchange *x);
 enum exchange_signal {
     SIGNAL_EVENTS,      /* by the events of its API */
     SIGNAL_BARE_ERROR,  /* by those, and then by an error's body outside any event */
+    SIGNAL_BARE_PART,   /* by those, and then by a part that is only the error's message */
     SIGNAL_AFTER_BLOCK, /* by those, after a complete content block */
     SIGNAL_PLAIN_ERROR, /* by those, with nothing that looks like a status */
     SIGNAL_ABORT,       /* by a connection that is cut */

@@ -104,6 +104,21 @@ static struct edge_error without_statuses(const struct edge_exchange *x)
     return plain;
 }
 
+/* ---- LangChain JS at Gemini ---- */
+
+/* A part should be an object. Google's SDK accepts a string, and LangChain then throws an error that
+ * quotes it, in the loop that reads the stream. */
+static void write_bare_part(struct edge_exchange *x)
+{
+    char event[LINE_BYTES];
+    struct proto_text t = proto_text_over(event, sizeof event);
+    proto_text_put(&t,
+                   "data: {\"candidates\":[{\"finishReason\":\"OTHER\",\"content\":{\"parts\":[");
+    proto_text_json(&t, proto_str_of(x->error.message));
+    proto_text_put(&t, "]}}]}\n\n");
+    http_write(x->request.http, event, t.n);
+}
+
 /* ---- the events ---- */
 
 static void write_events(struct edge_exchange *x, enum exchange_signal signal)
@@ -126,6 +141,8 @@ static void write_events(struct edge_exchange *x, enum exchange_signal signal)
     http_write(x->request.http, out, call->dialect->cut(call, &cut, out, sizeof out));
     if (signal == SIGNAL_BARE_ERROR)
         http_write(x->request.http, out, call->dialect->error(&error, out, sizeof out));
+    if (signal == SIGNAL_BARE_PART)
+        write_bare_part(x);
 }
 
 static void write_reason(struct edge_exchange *x)
