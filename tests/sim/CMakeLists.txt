@@ -79,14 +79,16 @@ set_tests_properties(sim.billing sim.billing_fails_at_level_8 PROPERTIES TIMEOUT
 
 # The edge's machine for money, against a provider's own bill. More: bin/money-sim --seeds 100000
 add_executable(money-sim campaign.c command.c events.c money_answer.c money_cache.c money_check.c
-                         money_edge.c money_ledger.c money_mishaps.c money_mutants.c money_provider.c
-                         money_reach.c money_rounds.c money_sim.c money_strict.c money_wait.c secrets.c)
+                         money_edge.c money_ledger.c money_limit.c money_mishaps.c money_mutants.c
+                         money_provider.c money_reach.c money_rounds.c money_sim.c money_strict.c
+                         money_wait.c secrets.c)
 target_link_libraries(money-sim PRIVATE holdfast_edge holdfast_core)
 foreach(name edge_prices_find edge_prices_row base_random edge_remedy_granted edge_billed_margin
              edge_cached_tokens edge_remedy_patience_ms edge_grow edge_answer_expect edge_json_size
              edge_output_meter edge_output_tokens edge_charge edge_broken_unseen_tools edge_reads_on
              edge_rounds_watch edge_rounds_first edge_money_step
-             edge_error_end edge_cached_claim edge_prefix_steering edge_hold)
+             edge_error_end edge_cached_claim edge_prefix_steering edge_hold
+             edge_remedy edge_limit_prepare edge_limit_assumed edge_broken_cached)
     target_link_options(money-sim PRIVATE -Wl,--wrap=${name})
 endforeach()
 math(EXPR money_seeds "${sim_seeds} * 3")

@@ -15,9 +15,6 @@ enum {
     OVERHEAD_TOKENS = 256, /* For the call, its new messages, and what the edge adds to the body. */
     UNCOUNTED_TOKENS = 1024, /* An input of at most so many tokens is not counted later. */
     MARGIN_MS = 3600000,
-    ROUNDING_NANOS = 10000,
-    RAISE_PART = 20,
-    RAISE_STEPS = 16,
     SEARCH_PROMPT_TOKENS = 10240, /* A provider may tell its model so much about a search. */
     LONGEST_ANSWER = 6000,        /* Nearly all answers are shorter. */
 };
@@ -42,11 +39,6 @@ void check_fail(const char *format, ...)
     va_end(args);
 }
 
-static int64_t with_fee(int64_t nanos)
-{
-    return nanos + nanos * world.fee_ppm / 1000000;
-}
-
 void check_begin(void)
 {
     memset(&sums, 0, sizeof sums);
@@ -55,6 +47,10 @@ void check_begin(void)
 void check_reserve(struct call *c)
 {
     c->unspent_nanos = world.limit_nanos - sums.paid_nanos;
+    c->open_nanos = 0;
+    for (const struct call *other = world.calls; other < world.calls + world.n_clients; other++)
+        if (other->state != CALL_IDLE && other->has_hold)
+            c->open_nanos += other->granted_nanos;
     const struct excess *excess = &sums.excess[c->client->target];
     c->excess_before = world.now_ms - excess->ms < MARGIN_MS ? excess->tokens : 0;
     if (++c->reserves > RESERVES_MAX)
@@ -82,15 +78,16 @@ void check_running(const struct call *c)
         check_fail("cut: a stream goes on far beyond its output bound");
 }
 
-static bool is_unstoppable(void)
+/* OpenRouter names its host only after the hold was granted. */
+bool check_is_unstoppable(void)
 {
-    return world.is_strict || world.vendor == VENDOR_BILLS_ALL || world.vendor == VENDOR_ROUTER;
+    return world.is_strict || !world.is_trusted || world.vendor == VENDOR_ROUTER;
 }
 
 /* Returns whether the edge may choose the bound that the provider gets. */
 static bool edge_bounds(const struct client *client)
 {
-    return client->own_bound == 0 || !client->streams || is_unstoppable();
+    return client->own_bound == 0 || limit_is_held(client);
 }
 
 /* Returns the lowest bound that the edge may choose. */
@@ -98,7 +95,7 @@ static int64_t least_output(const struct client *client)
 {
     if (client->streams || client->own_bound == 0)
         return LEAST_OUTPUT;
-    return wait_own_floor(client);
+    return limit_minimum(client);
 }
 
 bool check_is_broken_off(const struct call *c)
@@ -170,8 +167,11 @@ static int64_t excuses(const struct call *c)
         return most;
     if (w->fault == FAULT_INSTANT)
         return most + excuse(FIGURE_faster, output_nanos);
-    if (w->goes_on && c->client->streams && !is_unstoppable())
-        return most + excuse(FIGURE_unstopped, output_nanos);
+    if (w->goes_on && provider_is_given_up(w) && w->made > limit_assumed(c))
+        return most +
+               excuse(FIGURE_unseen_optional, (w->made - limit_assumed(c)) * world.output_price);
+    if (w->goes_on)
+        return most;
     const bool is_dismissed = c->is_parted && !c->has_left;
     if (world.has_relay && provider_promises_head(c->client->streams) &&
         (check_is_broken_off(c) || is_dismissed))
@@ -218,6 +218,10 @@ static void check_ceiling(const struct call *c)
 static void check_report(const struct call *c)
 {
     const int64_t bill = provider_bill(&c->work);
+    /* Under bills_all, the edge may close a stream that pays its whole bound anyway. */
+    const bool may_close = world.vendor == VENDOR_BILLS_ALL && c->charged_output >= c->bound;
+    if (!c->meter.done && !world.is_trusted && c->work.fault == FAULT_NONE && !may_close)
+        check_fail("report: the edge has closed a call at a provider that goes on");
     if (!c->meter.done)
         return;
     if (c->cost_nanos != bill)
@@ -231,9 +235,18 @@ static void check_report(const struct call *c)
 
 /* ---- no harm ---- */
 
-/* The input counts at the price of a cache miss. It counts by its bytes, unless the provider has a
- * working counter or has reported earlier turns. Twice the largest excess comes on top. */
-static int64_t input_with_margin(const struct call *c)
+/* The input counts at the price of a cache miss. Twice the largest excess comes on top. */
+static int64_t with_margin(const struct call *c, int64_t tokens)
+{
+    return (tokens + c->work.hidden + 2 * sums.most_hidden) * world.input_price;
+}
+
+int64_t check_uncounted_input(const struct call *c)
+{
+    return with_margin(c, check_bytes_bound(c->client));
+}
+
+int64_t check_counted_input(const struct call *c)
 {
     int64_t tokens = check_bytes_bound(c->client);
     /* A stream that was admitted with a short input is not counted while it runs. */
@@ -242,7 +255,7 @@ static int64_t input_with_margin(const struct call *c)
         c->money.bound.round_input - c->client->stored_tokens <= UNCOUNTED_TOKENS;
     if (provider_has_counter() && !mishap_prevents_count(c) && !is_too_short)
         tokens = MIN(tokens, provider_count(&c->work) * 102 / 100 + OVERHEAD_TOKENS);
-    return (tokens + c->work.hidden + 2 * sums.most_hidden) * world.input_price;
+    return with_margin(c, tokens);
 }
 
 /* A stream that keeps its client's bound needs room for its estimate: twice its text, its silence at
@@ -252,8 +265,8 @@ static int64_t output_with_margin(const struct call *c, int64_t silent, int64_t 
     const struct client *client = c->client;
     const bool rounds_take_money = client->streams && client->searches > 0;
     const int64_t output = MAX(wanted * 3 / 2, least_output(client));
-    if (!client->streams && client->own_bound > 0)
-        return MIN(output, client->own_bound);
+    if (limit_is_held(client))
+        return MIN(output, limit_minimum(client));
     if (edge_bounds(client) && !rounds_take_money)
         return output;
     const int64_t pace = MAX(world.pace, ASSUMED_PACE);
@@ -262,30 +275,16 @@ static int64_t output_with_margin(const struct call *c, int64_t silent, int64_t 
     return client->own_bound > 0 ? MIN(estimate, rounds_own_bound(c, 6 * pace)) : estimate;
 }
 
-/* Returns the output that the call would have with any amount of money. */
-static int64_t natural_output(const struct call *c)
-{
-    const struct client *client = c->client;
-    const bool goes_on = world.is_strict || world.vendor == VENDOR_BILLS_ALL;
-    int64_t bound = client->own_bound;
-    if (bound == 0)
-        bound = client->streams && !goes_on ? NEVER : DEFAULT_OUTPUT;
-    return MIN(c->work.wanted, MIN(bound, world.model_output));
-}
-
 static void check_lone_call(const struct call *c)
 {
     const struct work *w = &c->work;
-    const int64_t wanted = natural_output(c);
-    const bool is_short = c->ending == ENDED_WHOLE && w->made < wanted;
+    const int64_t wanted = MIN(w->wanted, limit_full(c->client));
     const int64_t output = output_with_margin(c, w->silent, wanted);
-    int64_t needed = input_with_margin(c) + output * world.output_price;
+    int64_t needed = check_counted_input(c) + output * world.output_price;
     if (c->client->searches > 0)
         needed += rounds_needed(c, output);
     needed = with_fee(needed);
-    if (is_short && w->fault == FAULT_NONE && w->made != DEFAULT_OUTPUT)
-        check_fail("harm: an answer that the money has shortened ends as a success");
-    if (c->client->searches > 0 && (!c->client->streams || world.is_strict))
+    if (c->client->searches > 0 && limit_is_held(c->client))
         return; /* Its hosted tools need their bounds. */
     if (c->has_company || w->fault != FAULT_NONE || needed + ROUNDING_NANOS > c->unspent_nanos)
         return;
@@ -308,8 +307,7 @@ static void check_crowd(const struct call *c)
         world.fault_permille > 0 || c->ending != ENDED_REFUSED || !c->client->streams ||
         mishap_may_stop(c))
         return;
-    int64_t needed =
-        input_with_margin(c) + MAX(c->client->own_bound, DEFAULT_OUTPUT) * world.output_price;
+    int64_t needed = check_counted_input(c) + limit_minimum(c->client) * world.output_price;
     for (const struct call *o = world.calls; o < world.calls + world.n_clients; o++) {
         if (o->state == CALL_IDLE)
             continue;
@@ -317,7 +315,7 @@ static void check_crowd(const struct call *c)
             o->client->streams && !mishap_may_stop(o)
                 ? 24 * MAX(world.pace, ASSUMED_PACE) + 8 * (o->work.wanted + LEAST_OUTPUT)
                 : NEVER;
-        needed += 2 * (input_with_margin(o) + output * world.output_price);
+        needed += 2 * (check_counted_input(o) + output * world.output_price);
     }
     if (with_fee(needed) < c->unspent_nanos)
         check_fail("harm: other streams at a host that cancels keep a call out of $%.4f",
@@ -342,34 +340,10 @@ static void check_wait(const struct call *c)
         output = world.model_output;
     else if (world.bound_was_ignored)
         output += c->money.bound.most_output - c->money.bound.max_output;
-    const int64_t needed = with_fee(input_with_margin(c) + output * world.output_price);
+    const int64_t needed = with_fee(check_counted_input(c) + output * world.output_price);
     if (needed + ROUNDING_NANOS <= left)
         check_fail("harm: a call that needs $%.4f is refused after its wait, and $%.4f are free",
                    dollars(needed), dollars(left));
-}
-
-/* A strict stream without a bound gets what a twentieth of the money buys, to within one step. */
-static void check_raise(const struct call *c)
-{
-    const int64_t bound = c->money.bound.max_output, part_nanos = c->unspent_nanos / RAISE_PART;
-    const bool may_rise = c->client->streams && world.vendor != VENDOR_BILLS_ALL;
-    if (c->client->own_bound > 0)
-        return;
-    if (bound > DEFAULT_OUTPUT) {
-        world.figures[FIGURE_raised]++;
-        if (!may_rise || with_fee(c->held_nanos) > part_nanos ||
-            c->money.bound.cover.most_nanos > c->held_nanos)
-            check_fail("strict: a raised bound of %lld tokens holds $%.4f of $%.4f",
-                       (long long)bound, dollars(c->held_nanos), dollars(c->unspent_nanos));
-    }
-    const bool is_plain = c->client->searches == 0 && !c->had[MISHAP_grown];
-    if (!may_rise || !is_plain || c->has_company || bound >= world.model_output)
-        return;
-    const int64_t higher = MAX(bound, DEFAULT_OUTPUT) + world.model_output / RAISE_STEPS;
-    const int64_t input_nanos = check_bytes_bound(c->client) * world.input_price;
-    if (with_fee(input_nanos + higher * world.output_price) < part_nanos)
-        check_fail("harm: a strict stream gets only %lld tokens under $%.4f", (long long)bound,
-                   dollars(c->unspent_nanos));
 }
 
 static void check_failure(const struct call *c)
@@ -396,7 +370,7 @@ static void check_counted(const struct call *c)
         mishap_prevents_count(c))
         return;
     const int64_t uncounted_tokens = UNCOUNTED_TOKENS + c->client->stored_tokens;
-    if (c->input_cost_nanos > MAX(input_with_margin(c), uncounted_tokens * world.input_price))
+    if (c->input_cost_nanos > MAX(check_counted_input(c), uncounted_tokens * world.input_price))
         check_fail("harm: $%.4f are charged for an input that could have been counted",
                    dollars(c->input_cost_nanos));
 }
@@ -419,7 +393,7 @@ static void check_reading(const struct call *c)
 {
     const struct client *client = c->client;
     const struct work *w = &c->work;
-    if (!client->streams || !edge_end_is_deserted(c->money.end) || is_unstoppable())
+    if (!client->streams || !edge_end_is_deserted(c->money.end) || check_is_unstoppable())
         return;
     const int64_t read_ms = (int64_t)(world.now_ms - w->sent_ms) - c->leaves_ms;
     const int64_t read =
@@ -451,6 +425,7 @@ void check_call(const struct call *c, int64_t paid_nanos)
     world.figures[FIGURE_calls]++;
     world.figures[FIGURE_refused] += c->ending == ENDED_REFUSED;
     world.figures[FIGURE_cut] += c->ending == ENDED_CUT;
+    world.figures[FIGURE_shortened] += c->ending == ENDED_SHORTENED;
     world.figures[FIGURE_estimated] += c->estimated;
     if (world.trace)
         (void)printf(
@@ -462,13 +437,14 @@ void check_call(const struct call *c, int64_t paid_nanos)
     if (c->ending != ENDED_REFUSED) {
         sums.billed_nanos += provider_bill(&c->work);
         sums.charged_nanos += c->cost_nanos;
+        check_shortened(c);
     }
     if (c->ending != ENDED_REFUSED && world.is_strict) {
         check_strict(c, paid_nanos);
-        check_raise(c);
     } else if (c->ending != ENDED_REFUSED) {
         check_ceiling(c);
         check_report(c);
+        check_optional_charge(c);
         check_failure(c);
         check_counted(c);
         check_unused_search(c);

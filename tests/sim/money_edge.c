@@ -67,7 +67,7 @@ void money_edge_open(void)
                                            .counters = kind->counters,
                                            .counts_text = kind->counters != 0,
                                            .bills_all = world.vendor == VENDOR_BILLS_ALL};
-    if (world.vendor == VENDOR_BILLS_ALL)
+    if (!world.is_trusted)
         edge.provider.stopping = EDGE_MAY_GO_ON;
     if (world.vendor == VENDOR_ROUTER)
         edge.provider.stopping = EDGE_STOPS_BY_HOST;
@@ -167,8 +167,9 @@ static struct edge_event size(struct call *c, bool has_hold)
     edge_hold_begin(&t, &s, price);
     edge_hold_output(&t, &s, price, (struct edge_recalled){0});
     edge_body_prepare(&s, t.route, c->client->stored_tokens);
-    s.body_bytes = c->request.body_len + (size_t)snprintf(NULL, 0, "\"max_tokens\":%lld,",
-                                                          (long long)edge_bound_to_write(s.bound));
+    c->bound = edge_bound_to_write(s.bound);
+    s.body_bytes = c->request.body_len +
+                   (size_t)snprintf(NULL, 0, "\"max_tokens\":%lld,", (long long)c->bound);
     edge_body_measure(&s, &written, edge.billed);
     (void)edge_hold(&t, &s, price);
     const bool may_wait = edge_remedy_patience_ms(&t, c->waited_ms) > 0;
@@ -201,7 +202,10 @@ static enum edge_excess add_excess(struct call *c)
 {
     if (world.is_strict || mishap_below(2) == 0)
         return EDGE_EXCESS_DOWNGRADED;
-    c->money.bound.amount_nanos += c->money.bound.cover.input_nanos;
+    struct edge_bound *b = &c->money.bound;
+    b->amount_nanos += b->cover.input_nanos;
+    if (b->optional.nanos > 0)
+        b->optional.nanos += b->cover.input_nanos;
     return EDGE_EXCESS_HELD;
 }
 
@@ -216,6 +220,7 @@ static struct edge_event reserve(struct call *c)
     money_reserve(c);
     trace(c, "reserve", proto_code_name(c->result.code), m->bound.amount_nanos);
     if (c->result.code != PROTO_OK) {
+        check_kept_out(c);
         edge_error_of_result(&c->error, &c->result, 1);
         c->denial = (struct edge_denial){
             .result = &c->result, .error = &c->error, .lacked_notes = lacked_notes};
@@ -279,6 +284,7 @@ static void forward(struct call *c)
 {
     const struct edge_try t = try_of(c);
     check_shown(c);
+    check_limit(c);
     c->state = CALL_RUNS;
     c->ending = ENDED_FAILED;
     c->answer = (struct edge_answer){.meter = &c->meter, .output = &c->output, .running = true};
@@ -355,6 +361,14 @@ static int64_t input_cost(const struct proto_settle *s)
     return edge_units_cost(&edge.price, PROTO_CLASS_standard, &input);
 }
 
+static int64_t output_tokens(const struct proto_settle *s)
+{
+    struct proto_units units = {{0}};
+    for (uint32_t i = 0; i < s->units.n; i++)
+        units.n[s->units.e[i].unit] = s->units.e[i].n;
+    return edge_units_output(&units);
+}
+
 static void settle(struct call *c)
 {
 #define X(name) #name,
@@ -373,6 +387,7 @@ static void settle(struct call *c)
     c->estimated = s->source == PROTO_COST_ESTIMATE || s->source == PROTO_COST_HOLD;
     c->cost_nanos = settled->cost;
     c->input_cost_nanos = input_cost(s);
+    c->charged_output = output_tokens(s);
     trace(c, "settle", reasons[reason], c->cost_nanos);
     /* A budget counts what is written off. The balance does not pay it. */
     const int64_t unpaid_nanos = world.limit == LIMIT_BALANCE ? settled->written_off : 0;
@@ -589,11 +604,11 @@ static void report(struct call *c, struct edge_event event)
 
 static void report_end(struct call *c)
 {
+    const struct edge_bound *b = &c->money.bound;
     answer_take_end(c);
     c->ending = ENDED_WHOLE;
-    if (c->meter.usage.completion >= c->money.bound.max_output &&
-        edge_remedy_has_lowered(&c->money.constraints, &c->money.bound))
-        c->ending = ENDED_CUT;
+    if (c->meter.usage.completion >= b->max_output && edge_bound_shortens(b))
+        c->ending = edge_remedy_has_lowered(&c->money.constraints, b) ? ENDED_CUT : ENDED_SHORTENED;
     if (edge_end_is_deserted(c->money.end))
         c->ending = ENDED_LEFT;
     report(c, (struct edge_event){.kind = EDGE_ON_ended});
@@ -632,7 +647,7 @@ static void run(struct call *c)
     if (c->answer.status == 0 && MIN(ms, w->fault_ms) >= w->head_ms) {
         answer_take_head(c);
         if (c->request.stream && edge.provider.stopping == EDGE_STOPS_BY_HOST)
-            report(c, (struct edge_event){.kind = EDGE_ON_host, .host_cancels = world.stops});
+            report(c, (struct edge_event){.kind = EDGE_ON_host, .host_cancels = world.is_trusted});
     }
     if (c->answer.is_stream)
         answer_take_events(c, ms);

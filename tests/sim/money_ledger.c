@@ -8,7 +8,6 @@
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
 #include "proto/budget.h"
-#include "proto/message/tentative.h"
 #include "tests/sim/secrets.h"
 
 #include <stdio.h>
@@ -168,15 +167,13 @@ void money_reserve(struct call *c)
         command.body.reserve.candidates.e[0].model = proto_str_of("unknown");
     c->result = *money_send(&command);
     c->is_unanswered = false;
-    if (proto_unspent(&c->result) > 0 && !proto_only_holds_refuse(&c->result))
-        c->lacked_money = true;
     if (c->result.code != PROTO_OK)
         return;
     c->hold = command.head.id;
     c->has_hold = true;
     c->lacks_extend = false;
     c->held_nanos = MAX(m->bound.amount_nanos, c->result.body.reserved.without_fee);
-    c->granted_nanos = c->result.body.reserved.amount;
+    c->granted_nanos = c->reserved_nanos = c->result.body.reserved.amount;
 }
 
 static void deliver(struct call *c, const struct proto_command *command)
@@ -212,7 +209,6 @@ void money_extend(struct call *c)
     c->held_nanos += extend->amount;
     if (c->result.body.reserved.amount < c->granted_nanos) {
         c->held_nanos = extend->shrink_to;
-        world.freed_ms = world.now_ms;
     } else if (extend->shrink_from > 0) {
         check_fail("harm: a hold does not shrink");
     }
@@ -228,9 +224,6 @@ void money_settle(struct call *c, const struct proto_settle *settle)
     deliver(c, &command);
     CHECK(c->result.code == PROTO_OK);
     c->has_hold = false;
-    world.freed_ms = world.now_ms;
-    if (c->result.body.settled.cost > 0)
-        world.paid_ms = world.now_ms;
 }
 
 void money_release(struct call *c)
@@ -241,5 +234,4 @@ void money_release(struct call *c)
         return;
     CHECK(c->result.code == PROTO_OK);
     c->has_hold = false;
-    world.freed_ms = world.now_ms;
 }

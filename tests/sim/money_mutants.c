@@ -14,6 +14,7 @@
 #include "tests/sim/wrap.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 enum mutant {
     BIG_BOUND,
@@ -39,6 +40,14 @@ enum mutant {
     UNSTEERED,
     HASTY_LOWERING,
     LOW_FLOOR,
+    HASTY_CLOSE,
+    NO_DISCOUNT,
+    NO_THINKING_ROOM,
+    NO_OPTIONAL,
+    NEEDED_OPTIONAL,
+    LOWERED_OWN,
+    PAID_OPTIONAL,
+    SILENT_LIMIT,
     EARLY_FORWARD, /* From here to NO_CATCH_UP, each changes one move of the machine. */
     SECOND_HOLD,
     COUNT_HOLD_PAYS,
@@ -62,6 +71,7 @@ enum mutant {
     VAIN_WAIT,
     NO_RAISE,
     UNHELD_RAISE,
+    STRICT_QUARTER,
     NO_MUTANT,
 };
 
@@ -87,8 +97,16 @@ const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [LEFT_RENEWS] = {"left_renews", "a left stream renews the cache's five minutes", 8000},
     [LEFT_ONCE] = {"left_once", "a report serves only one left stream", 8000},
     [UNSTEERED] = {"unsteered", "a client chooses another cache, and keeps its discount", 8000},
-    [HASTY_LOWERING] = {"hasty_lowering", "a bound is lowered before hold_wait_ms", 8000},
-    [LOW_FLOOR] = {"low_floor", "a client's bound is lowered below its floor", 8000},
+    [HASTY_LOWERING] = {"hasty_lowering", "a call goes below its minimum without a wait", 2000},
+    [LOW_FLOOR] = {"low_floor", "a client's bound is lowered below its minimum", 2000},
+    [HASTY_CLOSE] = {"hasty_close", "a left stream is closed at a provider that goes on", 1000},
+    [NO_DISCOUNT] = {"no_discount", "a provider that goes on has no cache discount", 2000},
+    [NO_THINKING_ROOM] = {"no_thinking_room", "the minimum ignores the thinking budget", 2000},
+    [NO_OPTIONAL] = {"no_optional", "a call gets only its minimum", 1000},
+    [NEEDED_OPTIONAL] = {"needed_optional", "a call waits for its optional part", 1000},
+    [LOWERED_OWN] = {"lowered_own", "a client's bound must share a quarter with open holds", 4000},
+    [PAID_OPTIONAL] = {"paid_optional", "an estimate includes the whole optional part", 2000},
+    [SILENT_LIMIT] = {"silent_limit", "an answer at the edge's minimum is a success", 4000},
     [EARLY_FORWARD] = {"early_forward", "a call is forwarded before its grant", 1000},
     [SECOND_HOLD] = {"second_hold", "the reserve after a count comes before the release", 1000},
     [COUNT_HOLD_PAYS] = {"count_hold_pays", "a counted call is sent under its count hold", 1000},
@@ -114,6 +132,7 @@ const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [VAIN_WAIT] = {"vain_wait", "strict: a wait for open holds lowers no bound", 1000},
     [NO_RAISE] = {"no_raise", "strict: a stream keeps the default bound", 2000},
     [UNHELD_RAISE] = {"unheld_raise", "strict: a bound is raised beyond its hold", 2000},
+    [STRICT_QUARTER] = {"strict_quarter", "strict: a bound is raised within a quarter", 1000},
 };
 
 static enum mutant chosen = NO_MUTANT;
@@ -152,6 +171,24 @@ static struct edge_event misread(const struct edge_event *event)
     return seen;
 }
 
+/* The reserve is about to be sent. */
+static void spoil_reserve(struct edge_money *m)
+{
+    struct edge_optional *part = &m->bound.optional;
+    if (chosen == HASTY_LOWERING) {
+        m->constraints.waited = true;
+        m->constraints.may_wait = false;
+    }
+    if (chosen == NO_RAISE || chosen == NO_OPTIONAL)
+        part->tokens = part->minimum;
+    if (chosen == UNHELD_RAISE && part->nanos > 0)
+        part->nanos = m->bound.amount_nanos + 1;
+    if (chosen == NEEDED_OPTIONAL && part->nanos > 0)
+        m->bound.amount_nanos = part->nanos - 1;
+    if ((chosen == LOWERED_OWN || chosen == STRICT_QUARTER) && part->nanos > 0)
+        part->share = PROTO_SHARE_OPTIONAL;
+}
+
 WRAP(struct edge_action, edge_money_step, struct edge_money *m, struct edge_facts *facts,
      const struct edge_event *event)
 {
@@ -178,14 +215,10 @@ WRAP(struct edge_action, edge_money_step, struct edge_money *m, struct edge_fact
         return move(m, EDGE_DO_size, EDGE_IS_sizing);
     if (chosen == VAIN_WAIT)
         m->constraints.waited = false;
-    if (chosen == HASTY_LOWERING && action.kind == EDGE_DO_reserve && !facts->try.call->stream)
-        m->constraints.may_wait = !m->constraints.waited;
-    if (chosen == LOW_FLOOR && m->constraints.output == EDGE_MINIMUM_OUTPUT)
-        m->constraints.output--;
-    if (chosen == NO_RAISE)
-        m->bound.optional.tokens = m->bound.optional.minimum;
-    if (chosen == UNHELD_RAISE && m->state == EDGE_IS_reserving && m->bound.optional.nanos > 0)
-        m->bound.optional.nanos = m->bound.amount_nanos + 1;
+    if (action.kind == EDGE_DO_reserve)
+        spoil_reserve(m);
+    if (chosen == SILENT_LIMIT && action.kind == EDGE_DO_forward)
+        m->bound.full_output = MIN(m->bound.full_output, EDGE_MINIMUM_OUTPUT);
     if (chosen == UNHELD_RAISE && event->kind == EDGE_ON_sized && action.kind == EDGE_DO_lower)
         return move(m, EDGE_DO_forward, EDGE_IS_running);
     if (chosen == EARLY_COVER && action.kind == EDGE_DO_extend)
@@ -198,6 +231,37 @@ WRAP(struct edge_remedy, edge_remedy_granted, const struct edge_try *t, const st
     if (chosen == BIG_BOUND)
         return (struct edge_remedy){.kind = EDGE_REMEDY_none};
     return __real_edge_remedy_granted(t, g);
+}
+
+WRAP(struct edge_remedy, edge_remedy, const struct edge_try *t, const struct edge_denial *d,
+     enum edge_remedy_kind from)
+{
+    if (chosen != LOW_FLOOR)
+        return __real_edge_remedy(t, d, from);
+    struct edge_call call = *t->call;
+    struct edge_try seen = *t;
+    call.max_output = 0;
+    seen.call = &call;
+    return __real_edge_remedy(&seen, d, from);
+}
+
+WRAP(void, edge_limit_prepare, struct edge_bound *b, bool has_hold)
+{
+    if (chosen == NO_THINKING_ROOM)
+        b->thinking_budget = 0;
+    __real_edge_limit_prepare(b, has_hold);
+}
+
+WRAP(int64_t, edge_limit_assumed, const struct edge_try *t)
+{
+    return chosen == PAID_OPTIONAL ? t->bound->max_output : __real_edge_limit_assumed(t);
+}
+
+WRAP(int64_t, edge_broken_cached, const struct edge_try *t, const struct edge_answer *a)
+{
+    if (chosen == NO_DISCOUNT && t->route->provider->stopping == EDGE_MAY_GO_ON)
+        return 0;
+    return __real_edge_broken_cached(t, a);
 }
 
 WRAP(int64_t, edge_billed_margin, struct edge_billed *t, uint64_t caller, size_t route, uint64_t ms)
@@ -290,6 +354,8 @@ WRAP(bool, edge_reads_on, const struct edge_try *t, const struct edge_answer *a,
      struct edge_reading *r)
 {
     if (chosen == NO_READING && !edge_try_is_unstoppable(t))
+        return false;
+    if (chosen == HASTY_CLOSE && edge_try_is_unstoppable(t))
         return false;
     return chosen == ENDLESS_READING || __real_edge_reads_on(t, a, r);
 }

@@ -132,6 +132,11 @@ bool provider_breaks_off(const struct work *w)
     return w->fault == FAULT_DROP || w->fault == FAULT_HANG || is_late_event;
 }
 
+bool provider_is_given_up(const struct work *w)
+{
+    return w->fault == FAULT_PROXY || is_timeout(w->status);
+}
+
 bool provider_error_is_free(const struct work *w)
 {
     if (w->fault != FAULT_ERROR)
@@ -215,8 +220,8 @@ int64_t provider_search_input(const struct work *w)
 void provider_close(struct work *w, int64_t ms, bool streams)
 {
     const bool has_fault = ms >= w->fault_ms;
-    const bool is_given_up = w->fault == FAULT_PROXY || is_timeout(w->status);
-    const bool has_failed = has_fault && !is_given_up && (!world.is_strict || world.stops);
+    const bool has_failed =
+        has_fault && !provider_is_given_up(w) && (!world.is_strict || world.stops);
     const bool has_events = streams && w->status == 200;
     w->is_free = has_fault && refuses(w, has_events);
     w->has_told_input = has_events && world.vendor == VENDOR_MESSAGES;
@@ -228,7 +233,7 @@ void provider_close(struct work *w, int64_t ms, bool streams)
     w->searched = provider_searches_by(w, ms);
     if (w->searched)
         w->later.billed = rounds_later_by(w, w->goes_on ? NEVER : ms + NOTICE_MS);
-    if (world.is_strict && w->goes_on && w->found > 0) {
+    if (w->goes_on && w->found > 0) {
         w->searched = true;
         w->later.billed = w->later.wanted;
     }

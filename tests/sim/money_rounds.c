@@ -92,6 +92,8 @@ int64_t rounds_excuse(const struct call *c)
 {
     const struct work *w = &c->work;
     int64_t nanos = 0;
+    if (w->goes_on)
+        return 0;
     if (!c->client->streams)
         return unseen_quick_searches(c);
     const int64_t ended_ms = (int64_t)(world.now_ms - w->sent_ms);
@@ -100,7 +102,7 @@ int64_t rounds_excuse(const struct call *c)
     for (int64_t search = 1; search <= w->later.billed; search++) {
         const int64_t ms = start_ms(w, search);
         const bool is_unseen = ms < MIN(w->head_ms, LATE_HEAD_MS) + STOPPED_MS || ms > ended_ms;
-        if (w->later.gap_ms <= STOPPED_MS || is_unseen || w->goes_on)
+        if (w->later.gap_ms <= STOPPED_MS || is_unseen)
             nanos += SEARCH_NANOS + input_after(w, search) * world.input_price;
     }
     if (nanos > 0)

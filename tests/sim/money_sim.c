@@ -17,7 +17,8 @@ enum { REACH_SEEDS = 5000 }; /* --reach fails if so many seeds with mishaps leav
 enum {
     LEAST_INPUT_PRICE = 5000,
     STORED_TOKENS_MAX = 5000,
-    LIST_BYTES = 3,     /* An empty list and its comma. */
+    LIST_BYTES = 3, /* An empty list and its comma. */
+    THINKING_BUDGET = 20000,
     KNOWN_ANSWERS = 70, /* After so many long answers, the edge knows the route's pace. */
 };
 
@@ -83,6 +84,24 @@ static void write_cache_key(struct proto_text *t, unsigned key)
     proto_text_put(t, messages ? "\"}," : "\",");
 }
 
+int64_t client_thinking_budget(const struct client *client)
+{
+    const bool has_field = world.vendor == VENDOR_MESSAGES || world.vendor == VENDOR_ROUTER;
+    if (!world.has_thinking_budgets || !has_field || limit_full(client) <= THINKING_BUDGET)
+        return 0;
+    return THINKING_BUDGET;
+}
+
+static void write_thinking(struct proto_text *t, int64_t budget)
+{
+    if (world.vendor == VENDOR_MESSAGES)
+        proto_text_put(t, "\"thinking\":{\"type\":\"enabled\",\"budget_tokens\":");
+    else
+        proto_text_put(t, "\"reasoning\":{\"max_tokens\":");
+    proto_text_int(t, budget);
+    proto_text_put(t, "},");
+}
+
 static void write_body(struct client *client)
 {
     const bool responses = world.vendor == VENDOR_RESPONSES;
@@ -93,6 +112,8 @@ static void write_body(struct client *client)
         proto_text_int(&t, client->own_bound);
         proto_text_put(&t, ",");
     }
+    if (client_thinking_budget(client) > 0)
+        write_thinking(&t, client_thinking_budget(client));
     if (client->searches > 0)
         write_tools(&t, client->searches);
     if (world.cache == CACHE_WRITES)
@@ -318,7 +339,7 @@ static void draw_world(void)
     world.limit = below(LIMITS);
     world.hold_wait_ms = chance(500) ? 30000 : 0;
     world.pace = chance(750) ? 40 + below(111) : 151 + below(450);
-    world.stops = world.vendor != VENDOR_BILLS_ALL && chance(800);
+    world.stops = world.is_trusted = world.vendor != VENDOR_BILLS_ALL && chance(800);
     world.hides_input = chance(250);
     world.thinking = below(THINKINGS);
     world.has_relay = chance(200);
@@ -391,7 +412,7 @@ static bool play(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES])
     if (fans_out)
         world.hold_wait_ms = 30000;
     world.hold_wait_max_ms = seed % 5 == 0 ? 0 : 240000;
-    world.freed_ms = world.paid_ms = 0;
+    world.has_thinking_budgets = seed % 7 == 3;
     world.key_is_revoked = world.bound_was_ignored = false;
     mishaps_begin(seed);
     check_begin();

@@ -11,7 +11,8 @@
  *   money_mishaps.c    draws lost messages, retries, revoked keys and other mishaps
  *   money_reach.c      which moves of the edge's machine the seeds have reached
  *   money_check.c      the promises of docs/reference/charging.md
- *   money_wait.c       how long a call waits, and when it may lose its own output bound
+ *   money_limit.c      which output bound a call gets, and how an answer at that bound ends
+ *   money_wait.c       how long a call waits
  *   money_cache.c      when an early end must pay cache reads, and when it may
  *   money_strict.c     the promise of the strict ceiling, which has no exception
  */
@@ -38,6 +39,7 @@ enum {
     FOUND_MAX = 20000, /* A search finds at most so many tokens. */
     SEARCH_NANOS = 10000000,
     CACHE_MS = 300000, /* The provider keeps a prompt for this time after its last use. */
+    ROUNDING_NANOS = 10000,
     NEVER = INT32_MAX,
 };
 
@@ -45,11 +47,12 @@ enum {
     X(calls)                                                                                       \
     X(refused)                                                                                     \
     X(cut)                                                                                         \
+    X(shortened)                                                                                   \
     X(lowered)                                                                                     \
-    X(raised)                                                                                      \
+    X(above_minimum)                                                                               \
     X(counted)                                                                                     \
     X(waited_long)                                                                                 \
-    X(own_lowered)                                                                                 \
+    X(below_minimum)                                                                               \
     X(waited)                                                                                      \
     X(extended)                                                                                    \
     X(shrunk)                                                                                      \
@@ -58,7 +61,7 @@ enum {
     X(lone_and_fitting)                                                                            \
     X(above_bound)                                                                                 \
     X(faster)                                                                                      \
-    X(unstopped)                                                                                   \
+    X(unseen_optional)                                                                             \
     X(cache_read)                                                                                  \
     X(quick_searches)                                                                              \
     X(fewer_searches)                                                                              \
@@ -165,7 +168,14 @@ struct client {
     bool was_reported;   /* A failed try of the present request has reported the cache. */
 };
 
-enum ending { ENDED_WHOLE, ENDED_REFUSED, ENDED_CUT, ENDED_FAILED, ENDED_LEFT };
+enum ending {
+    ENDED_WHOLE,
+    ENDED_REFUSED,
+    ENDED_CUT,
+    ENDED_FAILED,
+    ENDED_LEFT,
+    ENDED_SHORTENED, /* It has reached a bound that the edge has chosen, and not for lack of money. */
+};
 
 struct call {
     struct client *client;
@@ -194,21 +204,24 @@ struct call {
     uint64_t asked_ms;         /* When a waiting call last asked for its hold. */
     uint64_t waited_ms;        /* The time that all its tries have waited for open holds. */
     /* for the checks */
+    int64_t bound;         /* The request for the provider has this output bound. */
     bool has_hold;         /* By the ledger's answers, and not by what the machine believes. */
     int64_t held_nanos;    /* The same. It is without the fee. */
     int64_t granted_nanos; /* The same with the fee. */
+    int64_t reserved_nanos; /* The reserve has granted so much, with the fee. */
     bool lacks_extend;     /* An extend of this hold was refused, lost or not sent. */
     bool lacks_target;     /* No target was left for the call. */
-    bool lacked_money;     /* A reserve would have been refused even without open holds. */
     bool had[MISHAPS];
     unsigned reserves;     /* Since its last wait. */
     int64_t unspent_nanos; /* When it got its hold, or was refused. */
+    int64_t open_nanos;    /* Other calls held so much of that. */
     int64_t excess_before; /* The largest recent excess of input then, in tokens. */
     bool has_company;      /* Another call has been open beside it. */
     enum ending ending;
     bool estimated;
     bool left_unreported;                 /* Its client has left before the input was reported. */
     int64_t cost_nanos, input_cost_nanos; /* What it was charged, without the fee. */
+    int64_t charged_output;               /* It was charged so many tokens of output. */
     int64_t paid_nanos;                   /* What the ledger has taken, with the fee. */
 };
 
@@ -226,14 +239,14 @@ struct world {
     int64_t limit_nanos;
     enum { LIMIT_KEY, LIMIT_ORG, LIMIT_BALANCE, LIMITS } limit;
     int64_t hold_wait_ms, hold_wait_max_ms;
-    uint64_t freed_ms;   /* A hold has last ended or shrunk then. */
-    uint64_t paid_ms;    /* A hold has last ended with a charge then. */
     bool ledger_is_slow; /* It answers a running stream's extend only at the next tick. */
+    bool has_thinking_budgets; /* Clients send one where their API and their bound allow it. */
     bool key_is_revoked, bound_was_ignored;
     /* the provider */
     enum vendor vendor;
     int64_t pace;
     bool stops; /* It stops a stream when the connection closes. */
+    bool is_trusted; /* The edge's table says so of the provider, or of its host at OpenRouter. */
     bool hides_input;
     enum thinking thinking;
     enum cache cache;
@@ -247,6 +260,8 @@ struct world {
 extern struct world world;
 
 /* money_sim.c */
+/* Returns the thinking budget that the client's calls name, or 0. */
+int64_t client_thinking_budget(const struct client *client);
 /* Makes the last message of the call's request longer. */
 void client_grow_request(struct call *c);
 /* Moves the call and its client to the second target. */
@@ -271,6 +286,8 @@ void provider_draw(struct work *w, const struct client *client);
 void provider_take(struct work *w, int64_t max_output, bool streams);
 /* Returns whether the provider stops at the fault, without a report or with a late error event. */
 bool provider_breaks_off(const struct work *w);
+/* Returns whether the fault is that of a proxy, which does not tell the provider to stop. */
+bool provider_is_given_up(const struct work *w);
 /* Returns whether the error is one that charging.md names as free under the standard ceiling. */
 bool provider_error_is_free(const struct work *w);
 int64_t provider_made_by(const struct work *w, int64_t ms);
@@ -325,7 +342,7 @@ void reach_note(enum edge_money_state state, enum edge_event_kind event);
 struct reach reach_count(bool prints_missing);
 
 /* money_mutants.c */
-enum { MONEY_MUTANTS = 48 };
+enum { MONEY_MUTANTS = 55 };
 extern const struct campaign_mutant money_mutants[MONEY_MUTANTS];
 void money_mutant_choose(unsigned mutant);
 
@@ -342,6 +359,11 @@ void check_end(void);
 __attribute__((format(printf, 1, 2))) void check_fail(const char *format, ...);
 /* Returns the tokens of the request, if each byte that no report has covered is one. */
 int64_t check_bytes_bound(const struct client *client);
+/* Return the most that the input may have to hold: before a count, and after one if it is possible. */
+int64_t check_uncounted_input(const struct call *c);
+int64_t check_counted_input(const struct call *c);
+/* Returns whether the edge must assume that a stream may go on after a close. */
+bool check_is_unstoppable(void);
 /* Returns whether the provider has broken off, while the client waited. */
 bool check_is_broken_off(const struct call *c);
 
@@ -350,9 +372,30 @@ static inline double dollars(int64_t nanos)
     return (double)nanos / 1e9;
 }
 
+static inline int64_t with_fee(int64_t nanos)
+{
+    return nanos + nanos * world.fee_ppm / 1000000;
+}
+
+/* money_limit.c */
+/* Returns whether the client's calls hold their whole output bound from the start. */
+bool limit_is_held(const struct client *client);
+/* Returns the client's own bound, or else the model's. */
+int64_t limit_full(const struct client *client);
+int64_t limit_minimum(const struct client *client);
+/* Returns the output that an estimate assumes if the provider goes on unseen. */
+int64_t limit_assumed(const struct call *c);
+/* The ledger has refused a reserve. */
+void check_kept_out(const struct call *c);
+/* The call is about to be sent. */
+void check_limit(const struct call *c);
+/* For these two, the call was sent and has ended. */
+void check_optional_charge(const struct call *c);
+void check_shortened(const struct call *c);
+
 /* money_wait.c */
-/* Returns the lowest output bound that a non-streaming call with its own bound may get. */
-int64_t wait_own_floor(const struct client *client);
+/* Returns whether the call has waited for open holds as long as it may. */
+bool wait_was_in_vain(const struct call *c);
 /* The call is about to wait once more. */
 void check_waiting(const struct call *c);
 /* A try has ended. */

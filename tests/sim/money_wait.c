@@ -1,30 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The promises of docs/reference/holds.md about a call that lacks money: how long it waits for open
- * holds, and when a non-streaming call gets less than its own output bound.
+ * The promises of docs/reference/holds.md about how long a call waits for open holds.
  */
 #include "tests/sim/money_sim.h"
 
 #include <sys/param.h>
 
-enum {
-    OWN_FLOOR = 16384,
-    HOST_WAIT_MS = 30000, /* A stream at OpenRouter may wait so long without hold_wait_ms. */
-};
-
-int64_t wait_own_floor(const struct client *client)
-{
-    return MIN(client->own_bound, OWN_FLOOR);
-}
-
-static bool provider_lets_grow(const struct call *c)
-{
-    return c->client->streams && !world.is_strict && world.vendor != VENDOR_BILLS_ALL &&
-           world.vendor != VENDOR_ROUTER;
-}
+enum { HOST_WAIT_MS = 30000 }; /* A stream at OpenRouter may wait so long without hold_wait_ms. */
 
 static bool may_wait_long(const struct call *c)
 {
-    return !provider_lets_grow(c) && world.hold_wait_ms > 0 && world.hold_wait_max_ms > 0;
+    return limit_is_held(c->client) && world.hold_wait_ms > 0 && world.hold_wait_max_ms > 0;
+}
+
+bool wait_was_in_vain(const struct call *c)
+{
+    const int64_t most_ms = may_wait_long(c) ? world.hold_wait_max_ms : world.hold_wait_ms;
+    return c->waited_ms > 0 && c->waited_ms >= (uint64_t)most_ms;
 }
 
 void check_waiting(const struct call *c)
@@ -42,20 +33,8 @@ static void check_refusal(const struct call *c)
 {
     const unsigned code = c->result.code;
     const bool is_kept_out = code == PROTO_BUDGET_IN_FLIGHT || code == PROTO_CREDIT_IN_FLIGHT;
-    if (!is_kept_out || !may_wait_long(c) || mishap_may_stop(c) ||
-        c->waited_ms >= (uint64_t)world.hold_wait_max_ms)
-        return;
-    check_fail("harm: a call is refused after %llu ms", (unsigned long long)c->waited_ms);
-}
-
-static void check_own_bound(const struct call *c)
-{
-    const int64_t bound = c->money.bound.max_output;
-    if (c->client->streams || bound >= c->client->own_bound)
-        return;
-    world.figures[FIGURE_own_lowered]++;
-    if (bound < wait_own_floor(c->client))
-        check_fail("harm: a client's bound is lowered to %lld tokens", (long long)bound);
+    if (is_kept_out && may_wait_long(c) && !mishap_may_stop(c) && !wait_was_in_vain(c))
+        check_fail("harm: a call is refused after %llu ms", (unsigned long long)c->waited_ms);
 }
 
 void check_waited(const struct call *c)
@@ -64,6 +43,4 @@ void check_waited(const struct call *c)
         world.figures[FIGURE_waited_long]++;
     if (c->ending == ENDED_REFUSED)
         check_refusal(c);
-    else
-        check_own_bound(c);
 }
