@@ -41,6 +41,7 @@ enum mutant {
     HASTY_LOWERING,
     LOW_FLOOR,
     HASTY_CLOSE,
+    CUT_OPTIONAL,
     NO_DISCOUNT,
     NO_THINKING_ROOM,
     NO_OPTIONAL,
@@ -100,6 +101,8 @@ const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [HASTY_LOWERING] = {"hasty_lowering", "a call goes below its minimum without a wait", 2000},
     [LOW_FLOOR] = {"low_floor", "a client's bound is lowered below its minimum", 2000},
     [HASTY_CLOSE] = {"hasty_close", "a left stream is closed at a provider that goes on", 1000},
+    [CUT_OPTIONAL] = {"cut_optional", "under bills_all, a cut leaves an optional part unpaid",
+                      8000},
     [NO_DISCOUNT] = {"no_discount", "a provider that goes on has no cache discount", 2000},
     [NO_THINKING_ROOM] = {"no_thinking_room", "the minimum ignores the thinking budget", 2000},
     [NO_OPTIONAL] = {"no_optional", "a call gets only its minimum", 1000},
@@ -197,6 +200,9 @@ WRAP(struct edge_action, edge_money_step, struct edge_money *m, struct edge_fact
     if ((chosen == NEVER_BARRED && event->kind == EDGE_ON_barred) ||
         (chosen == ENDLESS_OUTPUT && event->kind == EDGE_ON_output))
         return move(m, EDGE_DO_go_on, m->state);
+    if (chosen == CUT_OPTIONAL && event->kind == EDGE_ON_barred && facts->try.call->stream &&
+        facts->try.route->provider->bills_all)
+        return move(m, EDGE_DO_stop, m->state);
     const bool was_covering = m->state == EDGE_IS_covering;
     const struct edge_end last_end = m->end;
     const struct edge_event seen = misread(event);

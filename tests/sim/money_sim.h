@@ -342,7 +342,7 @@ void reach_note(enum edge_money_state state, enum edge_event_kind event);
 struct reach reach_count(bool prints_missing);
 
 /* money_mutants.c */
-enum { MONEY_MUTANTS = 55 };
+enum { MONEY_MUTANTS = 56 };
 extern const struct campaign_mutant money_mutants[MONEY_MUTANTS];
 void money_mutant_choose(unsigned mutant);
 
