@@ -46,7 +46,7 @@ bool cache_allows_reads(const struct call *c)
 int64_t cache_due_reads(const struct call *c)
 {
     const struct client *client = c->client;
-    if (!has_discount(c))
+    if (!has_discount(c) || client->lost_thinking)
         return 0;
     const bool is_closed = c->ending == ENDED_LEFT && is_left_after_report(c);
     if (!is_closed && !check_is_broken_off(c))

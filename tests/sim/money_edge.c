@@ -290,6 +290,7 @@ static void forward(struct call *c)
     c->answer = (struct edge_answer){.meter = &c->meter, .output = &c->output, .running = true};
     edge_answer_expect(&t, &c->output);
     c->client->was_sent = true;
+    c->client->lost_thinking |= c->bound <= client_thinking_budget(c->client);
     provider_take(&c->work, mishap_of_stream(c), c->request.stream);
 }
 
@@ -506,7 +507,7 @@ static bool perform(struct call *c, enum edge_action_kind action, struct edge_ev
         *next = retry(c);
         return true;
     case EDGE_DO_lower:
-        world.figures[FIGURE_lowered]++;
+        world.figures[FIGURE_lowered] += !c->client->is_neighbour;
         *next = size(c, true);
         return true;
     case EDGE_DO_reserve:

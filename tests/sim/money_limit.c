@@ -64,15 +64,20 @@ static int64_t room_within(const struct call *c, int64_t part)
     return c->unspent_nanos / part - c->open_nanos;
 }
 
+/* The ledger keeps up to half of the open holds free for their growth. */
+static int64_t growth_room(const struct call *c)
+{
+    return check_is_unstoppable() && world.vendor != VENDOR_ROUTER ? 0 : c->open_nanos / 2;
+}
+
 /* ---- the reserve ---- */
 
-/* The ledger keeps up to half of the open holds free for their growth. */
 void check_kept_out(const struct call *c)
 {
     if (!limit_is_held(c->client) || !is_plain(c) || proto_code_http(c->result.code) != 402)
         return;
     const int64_t needed = most_hold(c, limit_minimum(c->client));
-    if (needed <= free_nanos(c) - c->open_nanos / 2)
+    if (needed <= free_nanos(c) - growth_room(c))
         check_fail("limit: a call whose minimum needs $%.4f is kept out, and $%.4f are free",
                    dollars(needed), dollars(free_nanos(c)));
 }
@@ -100,7 +105,8 @@ static void check_above_minimum(const struct call *c)
     const struct client *client = c->client;
     bool is_ample = c->reserved_nanos <= room_within(c, OPTIONAL_PART);
     world.figures[FIGURE_above_minimum]++;
-    if (c->bound == client->own_bound)
+    /* What a guardrail adds to the request is taken from the optional part, even of a kept bound. */
+    if (c->bound == client->own_bound || (client->own_bound > 0 && c->had[MISHAP_grown]))
         is_ample |= c->reserved_nanos <= free_nanos(c) / OPTIONAL_PART;
     if (has_strict_default(client))
         is_ample = client->streams && world.vendor != VENDOR_BILLS_ALL &&
@@ -120,9 +126,10 @@ static bool deserves_more(const struct call *c)
         return client->streams && world.vendor != VENDOR_BILLS_ALL &&
                most_hold(c, higher) <= room_within(c, STRICT_PART);
     }
-    if (client->own_bound > 0 && most_hold(c, client->own_bound) <= free_nanos(c) / OPTIONAL_PART)
+    const int64_t own_room = (free_nanos(c) - growth_room(c)) / OPTIONAL_PART;
+    if (client->own_bound > 0 && most_hold(c, client->own_bound) <= own_room)
         return true;
-    const int64_t room = room_within(c, OPTIONAL_PART);
+    const int64_t room = room_within(c, OPTIONAL_PART) - growth_room(c) / OPTIONAL_PART;
     return most_hold(c, c->bound + 1) <= room - room / HIDDEN_PART;
 }
 

@@ -140,6 +140,7 @@ struct client {
     unsigned calls_left;
     unsigned target;    /* Its calls stay at the second target once one has moved there. */
     bool was_sent;      /* A provider has got its present request. */
+    bool lost_thinking; /* The edge has had to lower its thinking budget, which spoils a cache. */
     unsigned cache_key; /* Its calls choose the provider's cache by this. */
     uint64_t next_ms;
     /* Its conversation. Each message is a piece of one long text. */
