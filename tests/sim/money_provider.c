@@ -11,6 +11,7 @@ enum {
     NOTICE_MS = 1500, /* It notices a closed connection after this time. */
     PROXY_MS = 32000, /* A proxy in front of it gives up after this time without a head. */
     HANG_MS = 120000,
+    LONG_FROM = 1200,        /* In some seeds, answers beyond this size are far longer. */
     REFUSAL_MS = 5000,       /* An error before any output and within this time is a refusal. */
     LATE_MS = 30000,         /* The standard ceiling charges some errors after this time. */
     LATE_TIMEOUT_MS = 25000, /* It charges a timeout after this time. */
@@ -21,7 +22,8 @@ enum {
 static int64_t draw_output(void)
 {
     static const unsigned longest[] = {300, 300, 300, 1500, 1500, 1500, 6000, 20000};
-    return 20 + sim_below(&world.random, longest[sim_below(&world.random, 8)]);
+    const int64_t tokens = 20 + sim_below(&world.random, longest[sim_below(&world.random, 8)]);
+    return world.writes_long && tokens > LONG_FROM ? tokens + DEFAULT_OUTPUT : tokens;
 }
 
 void provider_draw(struct work *w, const struct client *client)

@@ -412,6 +412,9 @@ static bool play(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES])
     if (fans_out)
         world.hold_wait_ms = 30000;
     world.hold_wait_max_ms = seed % 5 == 0 ? 0 : 240000;
+    world.writes_long = seed % 17 == 4;
+    if (world.writes_long)
+        world.limit_nanos *= 10;
     world.has_thinking_budgets = seed % 7 == 3;
     world.key_is_revoked = world.bound_was_ignored = false;
     mishaps_begin(seed);
@@ -489,11 +492,20 @@ int main(int argc, char **argv)
 #define X(name) #name,
     static const char *const figures[] = {MONEY_FIGURES(X) NULL};
 #undef X
-    static const struct campaign_hint hints[] = {
-        {"no_margin", 1794},     {"no_patience", 4437}, {"free_proxy", 1095},
-        {"offered_tools", 2695}, {"no_reading", 3689},  {"free_event", 866},
-        {"left_renews", 1578},   {"left_once", 981},    {"strict_free_thinking", 3478},
-        {"unsteered", 755},      {"stale_end", 1072},   {NULL, 0}};
+    static const struct campaign_hint hints[] = {{"no_margin", 2980},
+                                                 {"no_patience", 4476},
+                                                 {"free_proxy", 1095},
+                                                 {"offered_tools", 2726},
+                                                 {"no_reading", 3689},
+                                                 {"free_event", 866},
+                                                 {"left_renews", 14696},
+                                                 {"left_once", 981},
+                                                 {"strict_free_thinking", 3478},
+                                                 {"unsteered", 755},
+                                                 {"stale_end", 1464},
+                                                 {"cut_optional", 5556},
+                                                 {"strict_paid_rejection", 3209},
+                                                 {NULL, 0}};
     world.is_strict = take_flag(&argc, argv, "--strict");
     const struct command_program program = {
         .name = world.is_strict ? "money-sim --strict" : "money-sim",

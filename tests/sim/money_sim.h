@@ -248,6 +248,7 @@ struct world {
     int64_t pace;
     bool stops; /* It stops a stream when the connection closes. */
     bool is_trusted; /* The edge's table says so of the provider, or of its host at OpenRouter. */
+    bool writes_long; /* Many of its answers need an optional part. */
     bool hides_input;
     enum thinking thinking;
     enum cache cache;
