@@ -218,9 +218,7 @@ static void check_ceiling(const struct call *c)
 static void check_report(const struct call *c)
 {
     const int64_t bill = provider_bill(&c->work);
-    /* Under bills_all, the edge may close a stream that pays its whole bound anyway. */
-    const bool may_close = world.vendor == VENDOR_BILLS_ALL && c->charged_output >= c->bound;
-    if (!c->meter.done && !world.is_trusted && c->work.fault == FAULT_NONE && !may_close)
+    if (!c->meter.done && !world.is_trusted && c->work.fault == FAULT_NONE)
         check_fail("report: the edge has closed a call at a provider that goes on");
     if (!c->meter.done)
         return;

@@ -23,8 +23,6 @@ void check_strict(const struct call *c, int64_t paid_nanos)
         check_fail("strict: a try without a report pays $%.4f, and not its hold of $%.4f",
                    dollars(paid_nanos), dollars(c->granted_nanos));
     }
-    const bool must_close =
-        c->closes_ms != NEVER || (world.key_is_revoked && world.vendor == VENDOR_BILLS_ALL);
-    if (!is_reported && w->fault == FAULT_NONE && !must_close)
+    if (!is_reported && w->fault == FAULT_NONE && c->closes_ms == NEVER)
         check_fail("strict: the edge has closed a call that it could have read to its end");
 }
