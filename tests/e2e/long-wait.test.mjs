@@ -70,7 +70,7 @@ test('such a call does not wait for a small hold', async () => {
     const end = await block('other', '0.02');
     const limit = await limitOf('plain', undefined);
     assert.ok(limit > 13_500 && limit < 14_000, `${limit} tokens`);
-    await end();
+    await end({ tokens: 1 });
 });
 
 test('after hold_wait_max_ms, a call gets what is free, or is refused if it has a limit of its own', async () => {
