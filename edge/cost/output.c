@@ -87,10 +87,11 @@ static void measure(struct edge_output *o, bool has_paused, uint64_t now_ms)
     if (o->thought_bytes > o->window_thought) {
         o->thought_pace = MAX(o->thought_pace, pace);
     } else {
-        const int64_t writing_pace = written_in_window(o) * 1000 / (int64_t)ms + 1;
         o->pace = MAX(o->pace, pace);
-        if (!has_paused)
-            o->writing_pace = MAX(o->writing_pace, writing_pace);
+        if (!has_paused) {
+            o->written_tokens += written_in_window(o);
+            o->written_ms += (int64_t)ms;
+        }
     }
     begin_window(o, now_ms);
 }
@@ -143,6 +144,12 @@ static int64_t at_pace(int64_t pace, uint64_t ms)
     return ((int64_t)ms * pace + 999) / 1000;
 }
 
+/* It is the average, because a delayed event makes the next window look fast. 0: not known. */
+static int64_t writing_pace(const struct edge_output *o)
+{
+    return o->written_ms > 0 ? o->written_tokens * 1000 / o->written_ms + 1 : 0;
+}
+
 /* From here on, `assumed` is o->route_pace or o->top_pace. */
 
 /* Silence counts by the pace of the answer's text, as soon as that shows one. What a slow client
@@ -155,7 +162,7 @@ static int64_t by_time(const struct edge_output *o, int64_t assumed, uint64_t no
     int64_t most = at_pace(pace, silent_ms);
     /* Of several answers, some may think while others write. */
     int64_t likely =
-        o->others > 0 ? 0 : edge_profile_unseen(o->profile, silent_ms, o->writing_pace);
+        o->others > 0 ? 0 : edge_profile_unseen(o->profile, silent_ms, writing_pace(o));
     return at_pace(pace, behind_ms) + (likely > 0 && likely < most ? likely : most);
 }
 

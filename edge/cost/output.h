@@ -53,8 +53,8 @@ struct edge_output {
     int64_t window_bytes, window_plain, window_words, window_odd, window_thought;
     int64_t pace;         /* The highest of all windows without reasoning. 0: none is full. */
     int64_t thought_pace; /* The same of the windows with reasoning. */
-    /* Like `pace`, but by edge_profile_tokens_written, and only of windows without a pause. */
-    int64_t writing_pace;
+    /* Sums of the windows without reasoning or a pause, by edge_profile_tokens_written. */
+    int64_t written_tokens, written_ms;
 };
 
 void edge_output_begin(struct edge_output *o, const struct edge_profile *profile,

@@ -14,7 +14,7 @@
 enum {
     LENGTHS_KEPT = 4096,  /* answers that count for the usual length; then all classes are halved */
     PACE_LEAST_MS = 1000, /* a shorter time says little about the pace */
-    PROSE_PER_1000_BYTES = 300, /* Tokens of English words. Most tokenizers need fewer. */
+    PROSE_PER_1000_BYTES = 250, /* Tokens of English words, as most tokenizers count them. */
 };
 
 static bool known(const struct edge_profile *p)
@@ -304,19 +304,20 @@ int64_t edge_profile_top_pace(const struct edge_profile *p, struct edge_whose wh
     return MAX(pace, assumed);
 }
 
+/* In this and the next function, a new route's first answers count only where they exceed what was
+ * assumed. A margin on top of them would make the estimates of all running streams jump. */
 int64_t edge_profile_tokens_written(const struct edge_profile *p, int64_t text_bytes,
                                     int64_t plain_bytes)
 {
-    int64_t ratio = MAX(p->most.per_1000_bytes, p->before.per_1000_bytes) * 5 / 4;
-    if (!known(p))
-        ratio = MAX(ratio, PROSE_PER_1000_BYTES);
+    const int64_t most = MAX(p->most.per_1000_bytes, p->before.per_1000_bytes);
+    const int64_t ratio = known(p) ? ratio_of(p) : MAX(most, PROSE_PER_1000_BYTES);
     return tokens_of(text_bytes, plain_bytes, ratio, 0);
 }
 
 int64_t edge_profile_unseen(const struct edge_profile *p, uint64_t ms, int64_t text_pace)
 {
     const int64_t most = MAX(p->most.unseen_percent, p->before.unseen_percent);
-    const int64_t percent = MAX(most, 100) * 5 / 4;
+    const int64_t percent = known(p) ? MAX(most, 100) * 5 / 4 : MAX(most, 125);
     if (text_pace > 0 && !known(p))
         text_pace = MAX(text_pace, PROFILE_PACE_SLOWEST);
     return (int64_t)ms * text_pace / 1000 * percent / 100;

@@ -229,7 +229,7 @@ static void a_new_route_corrects_its_thinking_by_the_text_that_follows(void **st
     (void)state;
     static const struct {
         int64_t text_pace, thinking_pace;
-    } rows[] = {{60, 91}, {5, 62}, {300, PROFILE_PACE_ASSUMED}};
+    } rows[] = {{60, 76}, {5, 62}, {300, PROFILE_PACE_ASSUMED}};
     const struct edge_profile p = {.hides = true};
     struct edge_output o;
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {

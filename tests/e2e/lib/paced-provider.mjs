@@ -31,7 +31,10 @@ const CHAT = {
 const MESSAGES = {
     start: () => event({ type: 'message_start', message: { usage: { input_tokens: INPUT_TOKENS, output_tokens: 1 } } }),
     text: (text) => event({ type: 'content_block_delta', index: 0, delta: { type: 'text_delta', text } }),
-    end: ({ made }) => event({ type: 'message_delta', delta: { stop_reason: 'end_turn' }, usage: { output_tokens: made } }) + event({ type: 'message_stop' }),
+    end({ made, hidden }) {
+        const usage = { output_tokens: made, output_tokens_details: { thinking_tokens: Math.min(hidden, made) } };
+        return event({ type: 'message_delta', delta: { stop_reason: 'end_turn' }, usage }) + event({ type: 'message_stop' });
+    },
 };
 
 export class PacedProvider {
