@@ -129,7 +129,8 @@ for (const [host, closes] of [['Anthropic', true], ['Amazon Bedrock', false]]) {
             await until('the connection to close', () => call.response.destroyed);
             assert.ok(await org.spent() < nanos('0.1'));
         } else {
-            assert.ok(await org.held() > nanos('1.6'));
+            assert.ok(call.body.max_tokens > 48_000, 'the limit is what a quarter of the money buys');
+            assert.ok(await org.held() > call.body.max_tokens * nanos('0.000025'));
             call.response.end(end(3000));
             assert.equal(await org.spent(), nanos('0.075001'));
         }

@@ -138,15 +138,17 @@ function streamAtOpenRouter(key, more) {
     });
 }
 
-test('F53_the_bounds_of_all_open_streams_at_openrouter_fit_their_budget', async () => {
+test('F53_the_bounds_of_all_open_streams_at_openrouter_fit_their_budget', async (t) => {
     const key = await keyWith('parallel', 125_000 * OUTPUT);
     const answers = [];
-    for (let i = 0; i < 3; i++) {
+    t.after(() => Promise.all(answers.map((answer) => answer.body.cancel())));
+    for (let i = 0; i < 7; i++) {
         answers.push(await streamAtOpenRouter(key, { model: 'long-at-openrouter' }));
     }
-    assert.deepEqual(answers.map((answer) => answer.status), [200, 200, 402]);
-    assert.deepEqual(answers.slice(0, 2).map((answer) => answer.headers.get('x-holdfast-max-output')), ['100000', '16384']);
-    await Promise.all(answers.map((answer) => answer.body.cancel()));
+    assert.deepEqual(answers.map((answer) => answer.status), [...Array(6).fill(200), 402]);
+    const [first, ...others] = answers.slice(0, 6).map((answer) => Number(answer.headers.get('x-holdfast-max-output')));
+    assert.ok(first > 30_000 && first <= 125_000 / 4, `the first stream gets a quarter of the money, not ${first}`);
+    assert.deepEqual(others, Array(5).fill(16_384));
 });
 
 test('F61_a_stream_at_openrouter_is_read_on_when_its_key_is_revoked', async () => {
