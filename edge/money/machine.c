@@ -236,14 +236,17 @@ static bool take_extension(struct step *s)
 
 /* ---- under the hold, before the call ---- */
 
+/* A longer request takes its money from the optional part, unless the client's own bound was kept. */
 static enum edge_money_state on_changed(struct step *s)
 {
     const struct edge_bound *b = &s->m->bound;
-    const struct edge_cover *c = &b->cover;
+    struct edge_step step = edge_grow_step(b, b->cover.tokens, b->cover.rounds.tools);
+    if (edge_bound_awaits_optional(b) && b->optional.tokens == s->t->call->max_output)
+        step.nanos = MAX(step.nanos, b->optional.cover.most_nanos);
     if ((b->flags & (PROTO_RESERVE_FREE | PROTO_RESERVE_UNPRICED)) != 0 ||
-        edge_cover_nanos(c, c->tokens) <= b->amount_nanos)
+        step.nanos <= b->amount_nanos)
         return act(s, EDGE_DO_check, EDGE_IS_held);
-    return extend(s, edge_grow_step(b, c->tokens, c->rounds.tools), EDGE_IS_covering);
+    return extend(s, step, EDGE_IS_covering);
 }
 
 /* If the money does not buy the extend, a new reserve asks for the longer request, because only a

@@ -105,8 +105,7 @@ static void check_above_minimum(const struct call *c)
     const struct client *client = c->client;
     bool is_ample = c->reserved_nanos <= room_within(c, OPTIONAL_PART);
     world.figures[FIGURE_above_minimum]++;
-    /* What a guardrail adds to the request is taken from the optional part, even of a kept bound. */
-    if (c->bound == client->own_bound || (client->own_bound > 0 && c->had[MISHAP_grown]))
+    if (c->bound == client->own_bound)
         is_ample |= c->reserved_nanos <= free_nanos(c) / OPTIONAL_PART;
     if (has_strict_default(client))
         is_ample = client->streams && world.vendor != VENDOR_BILLS_ALL &&
