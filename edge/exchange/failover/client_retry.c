@@ -68,9 +68,7 @@ static bool needs_bare_error(const struct edge_exchange *x)
             http_request_header(x->request.http, "x-goog-api-client") != NULL);
 }
 
-/* That is @google/generative-ai, which LangChain JS uses. It ignores an error event, too. But a bare
- * error or an abort also rejects a promise that LangChain does not await, which ends the process. */
-static bool has_first_google_sdk(const struct edge_exchange *x)
+bool exchange_has_first_google_sdk(const struct edge_exchange *x)
 {
     const char *clients = http_request_header(x->request.http, "x-goog-api-client");
     return clients != NULL && strstr(clients, "genai-js/") != NULL;
@@ -114,7 +112,7 @@ enum exchange_signal exchange_signal_of(const struct edge_exchange *x)
     if (!is_cut && x->finish != FINISH_BROKEN)
         return SIGNAL_EVENTS;
     if (needs_bare_error(x) && !exchange_cuts_at_limit(x))
-        return has_first_google_sdk(x) ? SIGNAL_BARE_PART : SIGNAL_BARE_ERROR;
+        return exchange_has_first_google_sdk(x) ? SIGNAL_BARE_PART : SIGNAL_BARE_ERROR;
     if (!is_cut && needs_abort(x))
         return SIGNAL_ABORT;
     if ((is_cut || x->reply.at_bound) && !exchange_client_may_retry(x))

@@ -15,6 +15,11 @@ struct edge_exchange;
 /* Returns whether the client may repeat the failed call, even if the provider bills it. */
 bool exchange_client_may_retry(const struct edge_exchange *x);
 
+/* Returns whether the client has @google/generative-ai, as LangChain JS does. That SDK ignores an error
+ * event. But a bare error, an abort or any text outside an event also rejects a promise that LangChain
+ * does not await, which ends the process. */
+bool exchange_has_first_google_sdk(const struct edge_exchange *x);
+
 /* How a client learns that its stream has ended early (edge/exchange/reply/early_end.h). */
 enum exchange_signal {
     SIGNAL_EVENTS,      /* by the events of its API */

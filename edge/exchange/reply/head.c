@@ -14,6 +14,7 @@
 
 #include "edge/exchange/agent.h"
 #include "edge/exchange/exchange_state.h"
+#include "edge/exchange/failover/client_retry.h"
 #include "edge/exchange/reply/form.h"
 #include "edge/exchange/reserve/provisional.h"
 #include "edge/exchange/retry.h"
@@ -98,7 +99,7 @@ static const char *keep_alive_of(const struct edge_exchange *x)
         exchange_agent_of(x->request.http) == AGENT_CODEX)
         return "event: keepalive\ndata: {\"type\":\"keepalive\"}\n\n";
     if (dialect->no_comments)
-        return "\n\n";
+        return exchange_has_first_google_sdk(x) ? "data: {}\n\n" : "\n\n";
     return x->reply.sse.has_id ? ": keep-alive\n" : ": keep-alive\n\n"; /* edge_sse_comment_end */
 }
 
