@@ -69,7 +69,9 @@ const BOUNDS = [{ bound: 1000 }, { bound: 200 }, { stream: false, bound: 4000 },
 for (const countInput of ['files', 'all']) {
     test(`F84_the_worst_provider_passes_no_budget_with_50_calls_at_once_counting_${countInput}`, async (t) => {
         const budget = 120;
-        const talk = (client, n) => converse(client, Object.values(shapes)[n % 3], { name: n, edit: EDITS[n % EDITS.length], ...BOUNDS[n % BOUNDS.length] });
+        // Each answer fills its bound, also one that the edge chose.
+        const talk = (client, n) => converse(client, Object.values(shapes)[n % 3],
+            { name: n, edit: EDITS[n % EDITS.length], ...BOUNDS[n % BOUNDS.length], takesFragments: true });
         const result = await site.spend({ budget, ...SCALED, countInput, billing: worst(), answerMs: 50 },
             (client) => Promise.all(Array.from({ length: 50 }, (_, n) => talk(client, n))));
         t.diagnostic(`${result.calls} calls before the first refusal; a bill of $${result.bill}`);

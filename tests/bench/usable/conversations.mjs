@@ -118,8 +118,10 @@ export const SCREENSHOT = fileResult('image', 'image/png', Buffer.from('89504e47
  * @param {{url: string, key: string}} client
  * @param {object} shape
  * @param {object} options results: other tool results, by turn. edit: may return another body for a turn.
+ *   takesFragments: goes on with the partial response of a non-streaming call that the edge has shortened.
  */
-export async function converse({ url, key }, shape, { name = '', stream = true, bound = 0, results = {}, edit = (body) => body, stops = () => false }) {
+export async function converse({ url, key }, shape,
+    { name = '', stream = true, bound = 0, results = {}, edit = (body) => body, stops = () => false, takesFragments = false }) {
     let messages = shape.opening(`${TASK} ${name}`);
     for (let n = 0; !stops(n); n++) {
         const answer = await fetch(url + shape.path(stream), {
@@ -129,7 +131,8 @@ export async function converse({ url, key }, shape, { name = '', stream = true, 
         if (answer.status === 402 || /budget_(exceeded|in_flight)/.test(text)) {
             return;
         }
-        if (!answer.ok || text.includes('"error":')) {
+        const isFragment = takesFragments && answer.status === 400 && JSON.parse(text).error.partial_response !== undefined;
+        if (!isFragment && (!answer.ok || text.includes('"error":'))) {
             throw new Error(`turn ${n}: ${answer.status} ${text}`);
         }
         if (text.includes(DONE)) {
