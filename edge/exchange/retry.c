@@ -262,6 +262,28 @@ struct refusal {
     char words[EDGE_WORDS_BYTES];
 };
 
+/* Without a bound, a call must hold the model's longest answer. Returns whether a raised bound has
+ * an optional part that falls short of that answer, or whether that answer is unknown. */
+static bool needs_bound_for_hold(const struct edge_exchange *x)
+{
+    const struct edge_bound *b = &x->money.bound;
+    if (b->default_output == 0 || !b->optional.applies)
+        return false;
+    const struct edge_price *price = edge_prices_find(x->ctx->prices, b->price_model);
+    if (price == NULL)
+        return true;
+    const int64_t longest = price->max_output > 0 ? price->max_output : price->max_input;
+    return longest == 0 || b->max_output < longest;
+}
+
+static const char *use_default_bound(struct edge_exchange *x, struct edge_amends *amends)
+{
+    *amends = x->request.call.amends;
+    amends->lower_bound = x->money.bound.default_output;
+    x->plan.n_repaired++; /* The default bound may need all the amendments that are left. */
+    return "the default output bound";
+}
+
 /* Changes what the edge has added. Returns a text for the log, or NULL if that cannot help. */
 static const char *change_additions(struct edge_exchange *x, const struct refusal *r,
                                     struct edge_amends *amends)
@@ -272,13 +294,13 @@ static const char *change_additions(struct edge_exchange *x, const struct refusa
     if (x->plan.n_amended - x->plan.n_repaired == EDGE_AMENDS_MAX ||
         (edge_amend_reads_body(r->status, text) && !edge_call_reopen(call, &error)))
         return NULL;
-    if (exchange_refuses_raised_bound(x, r->status, r->words, exchange_may_retry(x))) {
-        amends->lower_bound = x->money.bound.default_output;
-        x->plan.n_repaired++; /* The default bound may need all the amendments that are left. */
-        return "the default output bound";
-    }
+    if (exchange_refuses_raised_bound(x, r->status, r->words, exchange_may_retry(x)))
+        return use_default_bound(x, amends);
     const char *change =
         edge_call_amend(call, x->request.route, x->money.bound.max_output, r->status, text, amends);
+    const bool exceeds_window = amends->no_bound && !amends->endless;
+    if (exceeds_window && needs_bound_for_hold(x))
+        return use_default_bound(x, amends);
     if (change != NULL)
         exchange_note_chat_hints(x, r->words, amends);
     return change;

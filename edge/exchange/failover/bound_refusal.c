@@ -21,7 +21,7 @@ bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, co
         edge_text_mentions(words, surely) || (edge_text_mentions(words, perhaps) && !may_retry);
     if ((status == 402 || status == 429 || is_limit_event) && blames_size)
         return true;
-    if (status != 400 && status != 422)
+    if (status != 400 && status != 413 && status != 422)
         return false;
     if (edge_amend_is_about_bound(words))
         return x->request.call.amends.lowered > 0;
