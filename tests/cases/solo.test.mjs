@@ -2,7 +2,7 @@
 // The cases with the edge and the ledger's state machine in one process: no Raft, no disk, and no
 // package of Node.js. The build with the address sanitizer runs this, too.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { program, temporary } from '../e2e/lib/place.mjs';
@@ -24,6 +24,7 @@ const rig = {
     commands: (from) => readFileSync(join(dir, 'commands.jsonl'), 'utf8').split('\n').slice(from, -1).map((line) => JSON.parse(line)),
     async open(prepare) {
         sayThatMocksStop(join(dir, 'edge-1.conf'));
+        rmSync(join(dir, 'data/edge-1/profiles'), { force: true }); // No file depends on what an earlier one has taught the edge.
         const edge = programs.edge({ dir }, 1);
         const solo = new Program(program('holdfast-solo'), [dir, ...edge.args], { env: EDGE_ENV, log: join(dir, 'edge-1.log') });
         try {

@@ -49,7 +49,8 @@ static void *ask(void *arg)
     return NULL;
 }
 
-/* Its hold never grows, so nothing but the edge's own question ends it. */
+/* Its hold never grows, so nothing but the edge's own question ends it. The provider bills all, so
+ * the edge reads on. The stream's report is the last one, and comes after its 14 tokens. */
 static void F38_calls_of_a_revoked_key_end_within_ten_seconds(void **state)
 {
     (void)state;
@@ -57,7 +58,8 @@ static void F38_calls_of_a_revoked_key_end_within_ten_seconds(void **state)
     uint32_t number = test_ledger_key("stolen", NULL, 0, revoked);
     struct client clients[] = {
         {.key = revoked,
-         .body = HELLO "\"stream\":true,\"metadata\":{\"mock_interval_ms\":\"1000\"}}"},
+         .body = HELLO "\"stream\":true,"
+                       "\"metadata\":{\"mock_interval_ms\":\"1000\",\"mock_tokens\":\"14\"}}"},
         {.key = revoked, .body = HELLO "\"metadata\":{\"mock_latency_ms\":\"12000\"}}"},
         {.key = rig.key, .body = HELLO "\"metadata\":{\"mock_latency_ms\":\"12000\"}}"},
     };
@@ -81,6 +83,8 @@ static void F38_calls_of_a_revoked_key_end_within_ten_seconds(void **state)
     assert_true(clients[0].until_ms - start_ms < 10000 && clients[1].until_ms - start_ms < 10000);
     assert_int_equal(clients[2].reply.status, 200); /* another key's */
     rig_wait_settled();
+    assert_int_equal(test_ledger_last_settle().source, PROTO_COST_USAGE);
+    assert_int_equal(rig_settled_units(PROTO_UNIT_output), 14);
     for (int i = 0; i < 3; i++)
         reply_free(&clients[i].reply);
 }

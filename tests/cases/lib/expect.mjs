@@ -59,7 +59,7 @@ function factsOf({ command, result }) {
         Object.values(UNITS).forEach((name) => (facts[name] = 0));
         units.forEach(({ unit, n }) => (facts[UNITS[unit]] = n));
     }
-    for (const name of ['amount', 'cost', 'spent', 'fee', 'released', 'written_off'].filter((one) => facts[one])) {
+    for (const name of ['amount', 'wanted', 'without_fee', 'cost', 'spent', 'fee', 'released', 'written_off'].filter((one) => facts[one])) {
         facts[name] = dollars(facts[name]).replace(/\.?0+$/, '');
     }
     return facts;
