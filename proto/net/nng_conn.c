@@ -121,7 +121,7 @@ static void check(struct nng_conn *c)
     if (net_socket_is_revoked(c->socket))
         end(c, NET_PEER_REVOKED);
     else if (net_socket_is_gone(c->socket))
-        end(c, NET_CLOSED_BY_PEER);
+        end(c, NET_SOCKET_ENDED);
 }
 
 static void on_wake(uv_async_t *wake)

@@ -254,7 +254,7 @@ static const char *cause_of(struct net_socket *s)
     if (s->error == NNG_ENOMEM)
         return "out of memory";
     if (s->has_connected)
-        return NET_CLOSED_BY_PEER;
+        return NET_SOCKET_ENDED;
     if (net_link_has_begun(s->link))
         return NET_CLOSED_IN_HANDSHAKE;
     switch (s->error) {

@@ -10,6 +10,9 @@
 
 #include "proto/net/conn.h"
 
+/* libnng does not tell why an open connection has ended. */
+#define NET_SOCKET_ENDED "closed by the other side, timed out, or dropped after an invalid reply"
+
 struct net_socket;
 
 struct net_socket_news {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Connections on libnng against our listener, on one loop: what arrives, how each failure is named,
- * and that nothing is left behind. HOLDFAST_CUTS=3000 cuts more connections than the default.
+ * and that nothing is left behind. The stage leaks cuts more connections, with HOLDFAST_CUTS.
  */
 #include "proto/base/check.h"
 #include "proto/net/conn_maker.h"
@@ -16,9 +16,11 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <netinet/tcp.h>
+#include <nng/nng.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stddef.h>
 // cmocka needs these before it
 #include <cmocka.h>
@@ -34,6 +36,7 @@ enum {
 };
 
 #define NODE_NAME "node-1.ledger.holdfast"
+#define ENDED "closed by the other side, timed out, or dropped after an invalid reply"
 
 struct client {
     struct net_dialer *dialer;
@@ -62,6 +65,31 @@ struct world {
             fail_msg("%s: not before the deadline", #condition);                                   \
         (void)uv_run(&(w)->uv, UV_RUN_ONCE);                                                       \
     }
+
+/* ---- libnng's messages ---- */
+
+/* tests/lsan.supp hides every lost message, so this file counts those that we must free: each reply,
+ * and each request whose send has failed. */
+static atomic_long unfreed_messages;
+
+int __real_nng_aio_result(nng_aio *aio);
+int __wrap_nng_aio_result(nng_aio *aio);
+void __real_nng_msg_free(nng_msg *m);
+void __wrap_nng_msg_free(nng_msg *m);
+
+/* Each callback asks for its result once. A send that has succeeded has no message left. */
+int __wrap_nng_aio_result(nng_aio *aio)
+{
+    if (nng_aio_get_msg(aio) != NULL)
+        unfreed_messages++;
+    return __real_nng_aio_result(aio);
+}
+
+void __wrap_nng_msg_free(nng_msg *m)
+{
+    unfreed_messages--;
+    __real_nng_msg_free(m);
+}
 
 /* ---- the server, which returns each request ---- */
 
@@ -265,12 +293,13 @@ static size_t threads(void)
 
 static size_t own_threads; /* A sanitizer has one, too. */
 
-/* Every test must leave no socket, and no thread but libnng's. */
+/* Every test must leave no socket, no message, and no thread but libnng's. */
 static int world_free(void **state)
 {
     struct world *w = *state;
     net_loop_close(w->loop, NULL, NULL);
     UNTIL(w, sockets() == inherited_sockets && threads() == own_threads + LIBRARY_THREADS)
+    UNTIL(w, unfreed_messages == 0)
     uv_close((uv_handle_t *)&w->tick, NULL);
     (void)uv_run(&w->uv, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&w->uv), 0);
@@ -395,8 +424,22 @@ static void F120_an_end_right_behind_replies_is_noticed(void **state)
         (void)uv_run(&w->uv, UV_RUN_NOWAIT); /* The last replies leave. */
         net_conn_close(w->server[0], "cut");
         UNTIL(w, c->closed == round)
-        assert_string_equal(c->cause, "closed by the other side");
+        assert_string_equal(c->cause, ENDED);
     }
+}
+
+static void F120_an_oversized_reply_ends_the_connection(void **state)
+{
+    struct world *w = *state;
+    struct client *c = connected_client(w);
+    struct net_frame *f = net_frame_new(FRAME_MAX + 1);
+    assert_non_null(f);
+    f->tag = NET_TAG_ASKS | 1;
+    memset(f->bytes, 0, f->len);
+    UNTIL(w, w->server[0] != NULL)
+    assert_int_equal(net_conn_send(w->server[0], f), 0);
+    UNTIL(w, c->closed == 1)
+    assert_string_equal(c->cause, ENDED);
 }
 
 /* ---- cuts ---- */
@@ -535,6 +578,7 @@ int main(void)
         TEST(F120_a_revoked_node_loses_its_idle_connection),
         TEST(F120_a_revoked_client_is_told_to_check_its_certificate),
         TEST(F120_an_end_right_behind_replies_is_noticed),
+        TEST(F120_an_oversized_reply_ends_the_connection),
         TEST(F120_cut_connections_leave_no_socket_or_thread),
         TEST(F120_the_socket_has_the_limits_that_find_a_vanished_node),
         TEST(F120_no_thread_of_libnng_takes_a_signal),
