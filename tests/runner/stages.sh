@@ -106,6 +106,12 @@ stage_leaks() {
     ASAN_OPTIONS+=:strict_string_checks=0
     build_asan || return
     run_sanitized leaks tests/e2e/{recorded-calls,life,gather}.test.mjs
+    # This takes minutes, which is longer than ctest allows a unit test.
+    if HOLDFAST_CUTS=3000 timeout $test_limit_s build/test/asan/bin/test_nng_conn >>"$logs/leaks.log" 2>&1; then
+        tally leaks '1 0 0'
+    else
+        stage_broke leaks test_nng_conn
+    fi
 }
 
 build_tsan() { target=threaded build tsan "${light[@]}" -DHOLDFAST_SANITIZE=thread; }
