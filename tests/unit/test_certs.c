@@ -367,6 +367,28 @@ static void F32_a_renewal_adds_names_and_keeps_key_and_role(void **state)
     X509_free(old);
 }
 
+/* An openssl.cnf with "default_properties = fips=yes" has this effect. */
+static void F32_a_demand_for_fips_stops_neither_issuing_nor_renewing(void **state)
+{
+    static const char *const host = "new.example.test";
+    static struct certs_files files;
+    char folder[sizeof dir];
+    struct certs_error error;
+    const struct certs_options options = {.dir = folder, .days = 30};
+    (void)state;
+    make_folder(folder, sizeof folder);
+    assert_int_equal(EVP_set_default_properties(NULL, "fips=yes"), 1);
+    const int made = certs_layout_init(&options, 1, 1, &files, &error);
+    const int renewal =
+        (int)certs_renew_with_hosts(folder, path_in(folder, "edge-1-web.crt"), &host, 1, &error);
+    const int is_still_demanded = EVP_default_properties_is_fips_enabled(NULL);
+    assert_int_equal(EVP_set_default_properties(NULL, ""), 1);
+    remove_folder(folder);
+    assert_int_equal(made, 0);
+    assert_int_equal(renewal, CERTS_RENEWED);
+    assert_true(is_still_demanded);
+}
+
 /* The names and key ids of such a certificate are those of a genuine one. */
 static void F32_a_changed_certificate_is_not_renewed(void **state)
 {
@@ -465,6 +487,7 @@ int main(void)
         cmocka_unit_test(F32_a_certificate_has_only_its_alternative_names),
         cmocka_unit_test(F32_the_longest_list_of_names_fits),
         cmocka_unit_test(F32_a_renewal_adds_names_and_keeps_key_and_role),
+        cmocka_unit_test(F32_a_demand_for_fips_stops_neither_issuing_nor_renewing),
         cmocka_unit_test(F32_a_changed_certificate_is_not_renewed),
         cmocka_unit_test(F32_show_reads_pem_and_der),
         cmocka_unit_test(F32_bearssl_reads_the_web_key),

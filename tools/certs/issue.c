@@ -7,6 +7,7 @@
 
 #include "proto/base/check.h"
 #include "proto/base/random.h"
+#include "tools/certs/context.h"
 #include "tools/certs/names.h"
 #include "tools/certs/read.h"
 
@@ -22,13 +23,18 @@
 #define SERIAL_LEN 16
 #define CLOCK_SKEW_S 86400 /* valid from a day ago, because machines' clocks differ */
 
-/* Zero-initialise this struct. */
 struct work {
+    OSSL_LIB_CTX *earlier_context;
     X509 *cert;
     EVP_PKEY *key; /* A renewal makes none. */
     X509 *ca;      /* NULL: the certificate is a CA, and signs itself. */
     EVP_PKEY *ca_key;
 };
+
+static void work_init(struct work *work)
+{
+    *work = (struct work){.earlier_context = certs_context_enter()};
+}
 
 static void work_close(struct work *work)
 {
@@ -36,6 +42,7 @@ static void work_close(struct work *work)
     EVP_PKEY_free(work->key);
     X509_free(work->ca);
     EVP_PKEY_free(work->ca_key);
+    certs_context_leave(work->earlier_context);
 }
 
 static int fail_openssl(struct certs_error *error, const char *what)
@@ -240,7 +247,8 @@ static int check_outlives(const X509 *ca, int days, struct certs_error *error)
 
 int certs_ca_make(const char *common_name, struct certs_pair *ca, struct certs_error *error)
 {
-    struct work work = {0};
+    struct work work;
+    work_init(&work);
     int rc = certs_name_check(common_name, error);
     if (rc == 0 && !(describe_ca(&work, common_name) && write_pair(&work, ca)))
         rc = fail_openssl(error, "cannot make a CA");
@@ -253,7 +261,7 @@ int certs_ca_make(const char *common_name, struct certs_pair *ca, struct certs_e
 int certs_issue(const struct certs_pair *ca, const struct certs_request *request,
                 struct certs_pair *pair, struct certs_error *error)
 {
-    struct work work = {0};
+    struct work work;
     struct certs_san san;
     int rc = certs_name_check(request->common_name, error);
     if (rc != 0)
@@ -261,6 +269,7 @@ int certs_issue(const struct certs_pair *ca, const struct certs_request *request
     if (request->days < 1 || request->days > CERTS_DAYS_MAX)
         return certs_fail(error, -EINVAL, "a certificate holds for 1 to %d days, not %d",
                           CERTS_DAYS_MAX, request->days);
+    work_init(&work);
     rc = certs_san_make(request->hosts, request->n_hosts, &san, error);
     if (rc == 0)
         rc = load_ca(&work, ca, error);
@@ -276,7 +285,8 @@ int certs_extend(const struct certs_pair *ca, const X509 *old, int days,
                  const struct certs_san *san, char cert_pem[CERTS_PEM_MAX],
                  struct certs_error *error)
 {
-    struct work work = {0};
+    struct work work;
+    work_init(&work);
     int rc = load_ca(&work, ca, error);
     if (rc == 0 && !(describe_like(&work, old, days, san) && sign_and_write(&work, cert_pem)))
         rc = fail_openssl(error, "cannot renew a certificate");

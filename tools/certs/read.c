@@ -2,6 +2,7 @@
 #include "tools/certs/read.h"
 
 #include "proto/net/pem.h"
+#include "tools/certs/context.h"
 
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
@@ -17,17 +18,21 @@ static X509 *next_certificate(BIO *text)
 
 X509 *certs_parse(const char *pem)
 {
+    OSSL_LIB_CTX *earlier = certs_context_enter();
     BIO *text = BIO_new_mem_buf(pem, -1);
     X509 *cert = next_certificate(text);
     BIO_free(text);
+    certs_context_leave(earlier);
     return cert;
 }
 
 EVP_PKEY *certs_parse_key(const char *pem)
 {
+    OSSL_LIB_CTX *earlier = certs_context_enter();
     BIO *text = BIO_new_mem_buf(pem, -1);
     EVP_PKEY *key = text != NULL ? PEM_read_bio_PrivateKey(text, NULL, NULL, no_passphrase) : NULL;
     BIO_free(text);
+    certs_context_leave(earlier);
     return key;
 }
 
@@ -53,11 +58,13 @@ struct net_dates certs_dates_of(const X509 *cert)
 
 bool certs_is_signed_by(X509 *cert, const char *ca_pem)
 {
+    OSSL_LIB_CTX *earlier = certs_context_enter();
     BIO *text = BIO_new_mem_buf(ca_pem, -1);
     bool is_signed = false;
     for (X509 *ca; !is_signed && (ca = next_certificate(text)) != NULL; X509_free(ca))
         is_signed = X509_check_ca(ca) != 0 && X509_check_issued(ca, cert) == X509_V_OK &&
                     X509_verify(cert, X509_get0_pubkey(ca)) == 1;
     BIO_free(text);
+    certs_context_leave(earlier);
     return is_signed;
 }
