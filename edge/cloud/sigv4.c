@@ -4,7 +4,6 @@
 #include "edge/cloud/sigv4.h"
 
 #include "edge/fetch/encode.h"
-#include "proto/base/url.h"
 #include "proto/hash.h"
 
 #include <ctype.h>
@@ -90,15 +89,12 @@ static bool add_query(struct proto_sha256 *h, const char *query)
 }
 
 /* Writes the field as libcurl sends it: without the scheme's own port. */
-static bool write_host(const char *base_url, char field[HOST_BYTES])
+static void write_host(const struct base_url *server, char field[HOST_BYTES])
 {
     char address[BASE_URL_ADDRESS_BYTES];
-    struct base_url url;
-    if (!base_url_parse(&url, base_url))
-        return false;
-    url.has_port = url.port != (base_url_is_https(base_url) ? HTTPS_PORT : HTTP_PORT);
+    struct base_url url = *server;
+    url.has_port = url.port != (strcmp(url.scheme, "https") == 0 ? HTTPS_PORT : HTTP_PORT);
     (void)snprintf(field, HOST_BYTES, "host: %s", base_url_address(&url, address));
-    return true;
 }
 
 /* ---- the fields ---- */
@@ -214,7 +210,8 @@ static size_t write_own_fields(const struct cloud_secret *keys, const char *stam
 }
 
 bool cloud_sigv4(const struct cloud_source *s, const struct cloud_secret *keys,
-                 const struct fetch_request *r, int64_t now_s, struct cloud_signature *out)
+                 const struct base_url *server, const struct fetch_request *r, int64_t now_s,
+                 struct cloud_signature *out)
 {
     char url[FETCH_URL_MAX], host[HOST_BYTES], stamp[STAMP_BYTES], hex[PROTO_HASH_TEXT];
     char list[NAMES_BYTES];
@@ -225,9 +222,9 @@ bool cloud_sigv4(const struct cloud_source *s, const struct cloud_secret *keys,
     const time_t now = now_s;
     const char *base_url = r->base_url != NULL ? r->base_url : r->server->base_url;
     if (snprintf(url, sizeof url, "%s%s", base_url, r->path) >= (int)sizeof url ||
-        !write_host(base_url, host) || gmtime_r(&now, &tm) == NULL ||
-        strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%SZ", &tm) == 0)
+        gmtime_r(&now, &tm) == NULL || strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%SZ", &tm) == 0)
         return false;
+    write_host(server, host);
     const char *path = base_url_path(url), *query = strchr(path, '?');
     const char *body = hash_of_body(r, hex);
     const size_t n = write_own_fields(keys, stamp, body, out);

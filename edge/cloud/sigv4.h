@@ -9,6 +9,7 @@
 #include "edge/cloud/secret.h"
 #include "edge/cloud/source.h"
 #include "edge/fetch/fetch.h"
+#include "proto/base/url.h"
 
 enum { CLOUD_SIGV4_PARAMETERS = 64 }; /* A signed URL may have this many query parameters. */
 
@@ -18,9 +19,10 @@ struct cloud_signature {
     char date[32], hash[96], token[CLOUD_TOKEN_MAX + 32], authorization[2048];
 };
 
-/* Signs the request `r`. Returns false if its URL or headers are too long, or if it has too many
- * query parameters. */
+/* Signs the request `r`. `server` has the parts of its server's base_url. Returns false if its URL or
+ * headers are too long, or if it has too many query parameters. */
 bool cloud_sigv4(const struct cloud_source *s, const struct cloud_secret *keys,
-                 const struct fetch_request *r, int64_t now_s, struct cloud_signature *out);
+                 const struct base_url *server, const struct fetch_request *r, int64_t now_s,
+                 struct cloud_signature *out);
 
 #endif

@@ -424,12 +424,14 @@ static enum edge_money_state on_grown(struct step *s)
     return go_on(s);
 }
 
-/* It is not known whether ollama.com bills a call after its connection has closed. */
+/* It is not known whether ollama.com bills a call after its connection has closed. The provider's
+ * `stopping` covers that host, and the model's name covers an own Ollama that passes the call on. */
 static bool stops_at_close(const struct edge_try *t)
 {
     const struct edge_provider *p = t->route->provider;
     const char *model = edge_route_model(t->route, t->call->model);
-    return p->kind->stops_at_close && !provider_is_ollama_cloud(p->server.base_url, model);
+    return p->kind->stops_at_close && p->stopping != EDGE_MAY_GO_ON &&
+           !provider_is_ollama_cloud("", model);
 }
 
 /* Once the answer arrives, the work is done, and its report is better than an estimate. */

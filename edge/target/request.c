@@ -35,9 +35,8 @@ static int prove(const struct edge_provider *p, struct fetch_request *r, struct 
         return -ENOKEY;
     if (edge_provider_signs(p)) {
         r->proof = proof->signature.fields;
-        return cloud_sigv4(s, &proof->secret, r, base_wall_us() / 1000000, &proof->signature)
-                   ? 0
-                   : -E2BIG;
+        const int64_t now_s = base_wall_us() / 1000000;
+        return cloud_sigv4(s, &proof->secret, &p->url, r, now_s, &proof->signature) ? 0 : -E2BIG;
     }
     const char *field = r->credential != NULL ? r->credential : p->key_field;
     const int before_key = (int)(strrchr(field, ' ') + 1 - field);

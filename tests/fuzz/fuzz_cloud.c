@@ -82,13 +82,15 @@ static void read_aws(const char *text)
     const struct fetch_server server = {.base_url = url};
     struct fetch_request r = {.server = &server, .path = text};
     struct cloud_secret keys;
+    struct base_url parts;
+    FUZZ_HOLDS(base_url_parse(&parts, url));
     if (cloud_keys_of_text(&s, text, &keys) == NULL)
         FUZZ_HOLDS(keys.key_id[0] != '\0' && keys.secret_key[0] != '\0' && keys.ends_ms >= 0);
     FUZZ_HOLDS(is_word(keys.key_id) && is_word(keys.secret_key) && is_word(keys.token));
-    if (!cloud_sigv4(&s, &keys, &r, NOW_MS / 1000, &with_post))
+    if (!cloud_sigv4(&s, &keys, &parts, &r, NOW_MS / 1000, &with_post))
         return;
     r.method = "GET";
-    FUZZ_HOLDS(cloud_sigv4(&s, &keys, &r, NOW_MS / 1000, &with_get));
+    FUZZ_HOLDS(cloud_sigv4(&s, &keys, &parts, &r, NOW_MS / 1000, &with_get));
     FUZZ_HOLDS(strcmp(with_get.authorization, with_post.authorization) != 0);
     for (const char *const *field = with_get.fields; *field != NULL; field++)
         FUZZ_HOLDS(strpbrk(*field, "\r\n") == NULL);
