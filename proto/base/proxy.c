@@ -55,16 +55,19 @@ static const struct scheme *take_scheme(const char **text)
 static bool write_url(char url[BASE_PROXY_TEXT_MAX + 1], const struct scheme *scheme,
                       const char *address, size_t n)
 {
-    char host[BASE_PROXY_TEXT_MAX + 1];
-    uint16_t port;
-    const bool has_port = memchr(address, ':', n) != NULL && address[n - 1] != ']';
-    const int length = snprintf(url, BASE_PROXY_TEXT_MAX + 1, "%s%.*s%s", scheme->prefix, (int)n,
-                                address, has_port ? "" : scheme->default_port);
-    return length <= BASE_PROXY_TEXT_MAX &&
-           base_address_split(url + strlen(scheme->prefix), host, sizeof host, &port) &&
-           strpbrk(host, "\"';,\\<>") == NULL;
+    struct base_url parsed;
+    const int length =
+        snprintf(url, BASE_PROXY_TEXT_MAX + 1, "%s%.*s", scheme->prefix, (int)n, address);
+    if ((size_t)length + strlen(scheme->default_port) > BASE_PROXY_TEXT_MAX ||
+        url[length - 1] == ':' || strpbrk(url, "\"';,\\<>") != NULL ||
+        !base_url_parse(&parsed, url))
+        return false;
+    if (!parsed.has_port)
+        memcpy(url + length, scheme->default_port, strlen(scheme->default_port) + 1);
+    return true;
 }
 
+/* The login is cut off before the parser sees the URL, because a password may hold a bare @. */
 bool base_proxy_parse(struct base_proxy *p, const char *text)
 {
     char url[sizeof p->url];

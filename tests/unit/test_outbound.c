@@ -101,10 +101,10 @@ static void F101_webhooks_use_the_proxy_only_with_https_to_known_names(void **st
 
 static void F101_the_login_is_taken_out_of_a_proxys_url(void **state)
 {
-    static const char *const wrong[] = {"",           "none",      "ftp://p:1", "p:1/x.pac",
-                                        "p:1\nx",     "a:b/c@p:1", "a@:1",      "p:70000",
-                                        "http://",    "a@",        "fd01::1",   "[]",
-                                        "ann:secret", "3128",      "true",      "a.b:c@proxy"};
+    static const char *const wrong[] = {
+        "",           "none",    "ftp://p:1", "p:1/x.pac",   "p:1\nx",   "a:b/c@p:1",
+        "a@:1",       "p:70000", "http://",   "a@",          "fd01::1",  "[]",
+        "ann:secret", "3128",    "true",      "a.b:c@proxy", "http://p:"};
     struct base_proxy p = {0};
     (void)state;
     for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++)
