@@ -63,7 +63,7 @@ static int refuse_own_url(struct setup *s, const struct setup_stands *stands, en
     (void)base_url_parse(&given, url);
     (void)base_url_parse(&public, stands->url.text);
     (void)base_url_parse(&own, stands->own_url.text);
-    const bool is_here = reach_is_localhost(given.host) || strcmp(given.host, public.host) == 0;
+    const bool is_here = base_url_is_loopback(&given) || strcmp(given.host, public.host) == 0;
     const bool is_public = strstr(url, disk_format("%s/", stands->url.text).text) == url;
     if (!is_public && (!is_here || given.port != own.port))
         return CTL_OK;
