@@ -36,14 +36,9 @@ enum { OWNERS = sizeof owners / sizeof *owners };
 
 /* ---- what the provider has refused ---- */
 
-static uint32_t hash_of(struct proto_str name)
-{
-    return (uint32_t)base_hash(0, name.p, name.n);
-}
-
 static bool is_refused(const struct edge_refused *r, struct proto_str name)
 {
-    const uint32_t hash = hash_of(name);
+    const uint32_t hash = (uint32_t)base_hash(0, name.p, name.n);
     for (unsigned i = 0; i < MIN(r->added, EDGE_REFUSED_MAX); i++)
         if (r->names[i] == hash)
             return true;
@@ -53,7 +48,7 @@ static bool is_refused(const struct edge_refused *r, struct proto_str name)
 static void refuse(struct edge_refused *r, struct proto_str name)
 {
     if (!is_refused(r, name))
-        r->names[r->added++ % EDGE_REFUSED_MAX] = hash_of(name);
+        r->names[r->added++ % EDGE_REFUSED_MAX] = (uint32_t)base_hash(0, name.p, name.n);
 }
 
 /* ---- a request ---- */
