@@ -35,6 +35,8 @@ int64_t edge_rounds_added_output(const struct edge_call *call, const struct edge
 int64_t edge_rounds_first(const struct edge_try *t);
 /* Returns the calls that the stream has announced. */
 int64_t edge_rounds_begun(const struct edge_answer *a);
+/* Returns the calls that the stream has announced or reported. */
+int64_t edge_rounds_shown(const struct edge_usage *u);
 /* Returns the calls that the running stream must hold now. Call it on every tick, because it keeps
  * the times of b->watch. */
 int64_t edge_rounds_watch(const struct edge_answer *a, struct edge_bound *b);

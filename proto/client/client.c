@@ -261,8 +261,3 @@ uint32_t ledger_client_level(const struct ledger_client *c)
 {
     return c->level > PROTO_LEVEL_FLOOR ? c->level : PROTO_LEVEL_FLOOR;
 }
-
-unsigned ledger_client_queued(const struct ledger_client *c)
-{
-    return c->urgent.n + c->normal.n + c->others.n;
-}

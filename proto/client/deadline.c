@@ -85,6 +85,11 @@ void ledger_enqueue(struct ledger_client *c, struct ledger_queue *q, struct ledg
         c->earliest_ms = item->deadline_ms;
 }
 
+unsigned ledger_client_queued(const struct ledger_client *c)
+{
+    return c->urgent.n + c->normal.n + c->others.n;
+}
+
 /* Both return the earliest deadline of the items that are left. */
 static uint64_t expire_queue(struct ledger_client *c, struct ledger_queue *q, uint64_t now_ms)
 {
