@@ -87,6 +87,7 @@ for (const [name, [path, body, shown]] of Object.entries(THINKERS)) {
         while (calls.length < 4) {
             answers.push(org.call(path, body));
             calls.push(await nextTry());
+            assert.doesNotMatch(calls.at(-1).path, /count_?tokens/i, 'the first hold fits without a count');
         }
         let billed = 0;
         const running = () => calls.filter((call) => !call.response.destroyed);
