@@ -26,7 +26,7 @@ const KINDS = {
     openai: { models: ['gpt-4o', 'gpt-5', 'o3'], apis: ['chat', 'responses'] },
     azure: { models: ['gpt-4o', 'gpt-5'], apis: ['chat', 'responses'] },
     anthropic: { models: ['claude-sonnet-4-5'], apis: ['messages', 'chat'] },
-    bedrock: { models: ['anthropic.claude-sonnet-4-5'], apis: ['messages'] },
+    bedrock: { models: ['global.anthropic.claude-sonnet-4-5'], apis: ['messages'] }, // no regional surcharge
     gemini: { models: ['gemini-2.5-flash'] },
     deepseek: { models: ['deepseek-chat'], ignores: 'max_completion_tokens' },
     mistral: { models: ['mistral-large-latest'] },
