@@ -43,6 +43,30 @@ bool exchange_cuts_at_limit(const struct edge_exchange *x)
 
 /* ---- the error ---- */
 
+static bool has_token_limit(const struct edge_exchange *x)
+{
+    for (uint32_t i = 0; i < x->limits.n_rates; i++)
+        if (x->limits.rates[i].tokens)
+            return true;
+    return false;
+}
+
+/* A higher bound of the client gets no more of the money. It helps only if a strict limit on tokens
+ * has denied the optional part, and the ledger does not tell whether a limit is strict. */
+static void explain_share(const struct edge_exchange *x, struct edge_error *e)
+{
+    const struct edge_try t = exchange_try(x);
+    const struct edge_call *call = t.call;
+    edge_error_add(e, "running calls may hold only a share of the money that is left, at most a "
+                      "quarter. Ask an administrator for more money");
+    if (!call->stream && !t.strict_ceiling && !edge_try_may_go_on(&t))
+        edge_error_add(e, ", or stream the response");
+    edge_error_add(e, ".");
+    if (call->max_output == 0 && has_token_limit(x))
+        edge_error_add(e, " Under a strict limit on tokens, set a higher %s.",
+                       call->dialect->bound_field);
+}
+
 /* Adds why the edge has set the bound, and what helps. */
 static void explain_bound(const struct edge_exchange *x, struct edge_error *e)
 {
@@ -56,14 +80,8 @@ static void explain_bound(const struct edge_exchange *x, struct edge_error *e)
     else if (k->strict && k->output == b->max_output)
         edge_error_add(e, "a strict limit on tokens does not allow more. Ask an administrator to "
                           "raise that limit.");
-    else if (call->max_output > 0)
-        edge_error_add(e, "one call may hold only a share of the money that is left. Run fewer "
-                          "calls at once, or ask an administrator for more money.");
-    else if (b->optional.nanos > b->amount_nanos)
-        edge_error_add(e,
-                       "one call may hold only a share of the money that is left. Set a higher %s, "
-                       "run fewer calls at once, or ask an administrator for more money.",
-                       field);
+    else if (call->max_output > 0 || b->optional.nanos > b->amount_nanos)
+        explain_share(x, e);
     else if ((b->flags & PROTO_RESERVE_UNPRICED) != 0)
         edge_error_add(e, "the request has none and the model has no price. Set a higher %s.",
                        field);
