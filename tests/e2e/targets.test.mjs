@@ -138,7 +138,7 @@ test('F29_F23_F6_all_tries_are_one_call', async () => {
 
 test('F29_F16_a_cheaper_model_has_its_own_targets', async () => {
     const [model, key] = [unused.pop(), await tenant.key('thrifty')];
-    await tenant.budget('key', key.key, '0.5', '--mode', 'auto_downgrade', '--downgrade-to', model);
+    await tenant.budget('key', key.key, '0.1', '--mode', 'auto_downgrade', '--downgrade-to', model); // The call's minimum costs $0.13.
     const answer = await call('gpt-5', { a: acts.status(503) }, { key, body: { max_tokens: 100_000 } });
     assert.deepEqual([answer.story, answer.model, answer.headers['x-holdfast-downgraded-from']], ['200 a,b $0.05', model, 'gpt-5']);
 });
