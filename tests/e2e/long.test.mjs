@@ -12,6 +12,7 @@ import { Tenant, edgesReady, importPrices, post, priced } from './lib/tenant.mjs
 import { until } from './lib/wait.mjs';
 
 const USAGE = '"usage":{"prompt_tokens":3999999,"completion_tokens":1}';
+const LONGEST = 128_000; // The output limit of a model whose price does not state it.
 const digest = (/** @type {string} */ text) => createHash('sha256').update(text).digest('hex');
 
 /** @type {string[]} digests of the bodies that the provider has got */
@@ -67,7 +68,7 @@ test('F36_long_bodies_are_edited_without_a_copy', async (t) => {
         resolve(`{${USAGE}}`);
         assert.deepEqual(new Set((await Promise.all(calls)).map((call) => call.status)), new Set([200]));
     });
-    assert.deepEqual(new Set(got), new Set([digest(`{"max_tokens":16384,${body.slice(1)}`)]));
+    assert.deepEqual(new Set(got), new Set([digest(`{"max_tokens":${LONGEST},${body.slice(1)}`)]));
 });
 
 const vector = `{"embedding":[${'-0.012345678,'.repeat(1535)}1e-3]}`;
@@ -96,7 +97,7 @@ test('F29_a_long_body_is_edited_anew_for_the_next_try', async () => {
     got.length = 0;
     refusals.push('{"error":{"message":"Unsupported parameter: max_tokens"}}');
     assert.equal((await post(cluster.edgeUrl(1), key, body)).status, 200);
-    assert.deepEqual(got, ['max_tokens', 'max_completion_tokens'].map((name) => digest(`{"${name}":16384,${body.slice(1)}`)));
+    assert.deepEqual(got, ['max_tokens', 'max_completion_tokens'].map((name) => digest(`{"${name}":${LONGEST},${body.slice(1)}`)));
 });
 
 test('F36_long_events_pass_whole_through_tls', async () => {
