@@ -9,6 +9,7 @@ import { json } from 'node:stream/consumers';
 import test, { after } from 'node:test';
 import Anthropic from '@anthropic-ai/sdk';
 import { GoogleGenAI } from '@google/genai';
+import { ChatGoogleGenerativeAI } from '@langchain/google-genai';
 import OpenAI from 'openai';
 import { Cluster } from './lib/cluster.mjs';
 import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
@@ -148,6 +149,15 @@ test('F83_the_sdks_get_their_text_after_ten_silent_minutes_before_the_head_and_t
         call.response.end(api === 'gemini' ? GEMINI_END : CHAT_END);
         assert.equal(await call.outcome, TEXT, api);
     }
+});
+
+test('F83 LangChain gets the text of a Gemini stream after keep-alives', async () => {
+    const model = new ChatGoogleGenerativeAI({ model: 'gemini', apiKey, baseUrl: url, customHeaders: headers, maxRetries: 0 });
+    const chunks = model.stream('hi').then((stream) => Array.fromAsync(stream));
+    const call = await nextTry();
+    await clock.pass(2 * MINUTE_MS, COARSE);
+    call.stream().end(GEMINI_END);
+    assert.deepEqual((await chunks).map(({ text }) => text), [TEXT]);
 });
 
 test('F83_keep_alives_prevent_neither_an_edit_nor_a_failover', async () => {
