@@ -21,12 +21,15 @@ const metric = async (name) => Number(new RegExp(`^holdfast_edge_${name} (\\d+)`
 const waiting = (n) => until(`${n} waiting calls`, async () => await metric('calls_waiting_for_holds') === n);
 const bodyOf = (text, holds) => JSON.stringify(chat('big', { text, max_tokens: holds ? nanos(holds) / PRICE.output : undefined }));
 
-/** An org with money, in a budget or as its balance. A call holds $0.70 by default, and returns its error's code or 200. */
-async function orgWith(ceiling, name, money = '1') {
+/**
+ * An org with money, in a budget or as its balance. A call holds $0.28 by default, and returns its error's code or 200.
+ * Up to $0.32, its limit is below the minimum, so none of its hold is optional.
+ */
+async function orgWith(ceiling, name, money = '0.40') {
     const org = await Tenant.create(cluster, name, { deposit: ceiling === 'credit' ? money : '100' });
     const budget = ceiling === 'budget' && await org.budget('org', null, money);
     const key = (await org.key('agent')).api_key;
-    async function call(text, { holds = '0.70', edge = 1, signal } = {}) {
+    async function call(text, { holds = '0.28', edge = 1, signal } = {}) {
         const answer = await fetch(`${cluster.edgeUrl(edge)}/v1/chat/completions`, {
             method: 'POST', signal, body: bodyOf(text, holds), headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' } });
         return (await answer.json()).error?.code ?? answer.status;
@@ -65,11 +68,11 @@ for (const ceiling of ['budget', 'credit']) {
 
     test(`a call without a bound that has waited in vain gets what open holds leave of the ${ceiling}`, async () => {
         const { org, call, block } = await orgWith(ceiling, `vain-${ceiling}`);
-        const ends = [await block({ holds: '0.90' })];
+        const ends = [await block({ holds: '0.32' })];
         assert.equal(await call('never', { holds: null, edge: 3 }), `${ceiling}_in_flight`);
         ends.push(await block({ holds: null, edge: 2 }));
         const { held_nanos: held } = await org.ctl('org', 'show');
-        assert.ok(held > nanos('0.999') && held <= nanos('1'), `${held} nano-dollars are held`);
+        assert.ok(held > nanos('0.399') && held <= nanos('0.40'), `${held} nano-dollars are held`);
         assert.equal(await call('never', { holds: null, edge: 2 }), `${ceiling}_in_flight`);
         await Promise.all(ends.map((end) => end()));
         await org.assertRefusals({ calls: 2, refused: 2 });
@@ -107,10 +110,10 @@ test('F84_only_a_call_that_is_refused_in_the_end_raises_an_alert', async () => {
 
 test('F84_smaller_calls_pass_and_a_settlement_at_another_edge_is_noticed', async () => {
     const { call, block } = await orgWith('budget', 'sizes');
-    const ends = [await block({ holds: '0.40', edge: 2 }), await block({ holds: '0.40', edge: 2 })];
+    const ends = [await block({ holds: '0.16', edge: 2 }), await block({ holds: '0.16', edge: 2 })];
     const large = call('large');
     await waiting(1);
-    const middle = call('middle', { holds: '0.30' });
+    const middle = call('middle', { holds: '0.12' });
     await waiting(2);
     assert.equal(await call('small', { holds: '0.05' }), 200);
     await ends[0]();
@@ -127,11 +130,11 @@ test('F84_a_call_reaches_no_provider_if_its_client_leaves_or_its_money_goes_whil
     const client = new AbortController();
     const left = assert.rejects(call('never', { signal: client.signal }), { name: 'AbortError' });
     await waiting(1);
-    const others = [call('never', { holds: '0.30' }), call('never', { holds: '0.30' })]; // So low a limit is not lowered.
+    const others = [call('never', { holds: '0.15' }), call('never', { holds: '0.15' })]; // So low a limit is not lowered.
     await waiting(3);
     client.abort();
     await Promise.all([left, waiting(2)]);
-    await org.ctl('budget', 'put', '--budget', String(budget), '--limit', '0.31');
+    await org.ctl('budget', 'put', '--budget', String(budget), '--limit', '0.16');
     await end();
     assert.deepEqual(await Promise.all(others), ['budget_exceeded', 'budget_exceeded']);
     assert.equal((await org.quiet()).usage_nanos, COST);
@@ -144,7 +147,7 @@ const files = Number(/open files +(\d+)/.exec(readFileSync('/proc/self/limits', 
 test('F84_5000_waiting_calls_fit_the_memory_and_neither_flood_the_ledger_nor_stop_another_org', { skip: files < 4 * CROWD && 'needs 20,000 open files' }, async (t) => {
     const [{ org, key, block }, other] = [await orgWith('budget', 'crowd'), await orgWith('budget', 'other')];
     const end = await block();
-    const body = bodyOf('crowd', '0.70');
+    const body = bodyOf('crowd', '0.28');
     const request = `POST /v1/chat/completions HTTP/1.1\r\nhost: edge\r\nauthorization: Bearer ${key}\r\n`
         + `content-type: application/json\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
     const sockets = [];
