@@ -348,7 +348,9 @@ static int64_t previous_tokens(struct edge_exchange *x)
      * setting for earlier reasoning. A model without a known window could otherwise never go on. */
     if (stored.match == EXCHANGE_UNCHECKED && (is_interaction(call) || x->money.bound.window == 0))
         return exchange_text_tokens(&stored);
-    if (stored.match != EXCHANGE_SAME_READER)
+    /* The bound in a stream's id has the whole output limit, which a count corrects. */
+    const bool has_size = known_size(x, proto_str_of(call->previous)).context != 0;
+    if (!has_size || stored.match != EXCHANGE_SAME_READER)
         call->counts_ids |= can_count_ids(x);
     const int64_t tokens = exchange_conversation_tokens(&stored);
     if (tokens == 0)

@@ -14,6 +14,7 @@ import { Tenant, UNIT, edgesReady, importPrices, nanos, priced, readLog, settlem
 
 const OUTPUT = 100;
 const QUESTION = 10;
+const MINIMUM = 16_384;
 const STRANGER = 4; // This edge has another providers.key, so it finds no note.
 const PRICE = { input: nanos('0.00001'), output: nanos('0.00001') };
 
@@ -104,14 +105,20 @@ const FORMS = {
     previous_interaction_id: ['/v1beta/interactions', (answers) => ({ model: 'gem', input: 'Go on.', previous_interaction_id: answers.at(-1)?.interaction.id })],
 };
 
+/** A turn whose input was held too high would get less than the minimum. Only the standard ceiling gives it more. */
+function assertMinimumFits(response, ceiling = 'standard') {
+    const limit = Number(response.headers.get('x-holdfast-max-output'));
+    assert.ok(ceiling === 'strict' ? limit === MINIMUM : limit >= MINIMUM, `a limit of ${limit} tokens`);
+}
+
 /** Sends the turns to the edges 1 and 2 in turn, and returns the answers. */
-async function converse(send, [path, next], turns) {
+async function converse(send, [path, next], turns, ceiling) {
     const answers = [];
     while (answers.length < turns) {
         const response = await send(1 + (answers.length % 2), path, next(answers));
         const text = await response.text();
         assert.equal(response.status, 200, `turn ${answers.length + 1}: ${text}`);
-        assert.equal(response.headers.get('x-holdfast-max-output'), '16384');
+        assertMinimumFits(response, ceiling);
         answers.push(JSON.parse(/^data: (.*)/m.exec(text)[1]));
     }
     return answers;
@@ -128,11 +135,11 @@ const billOf = (turns) => turns * (QUESTION * PRICE.input + OUTPUT * PRICE.outpu
 for (const [name, form] of Object.entries(FORMS)) {
     const [path, next] = form;
 
-    // Each turn could write 16,384 tokens, for $0.16. The budget has room for two such turns.
+    // The minimum of each turn costs $0.16. The budget has room for two such turns.
     for (const ceiling of ['standard', 'strict']) {
         test(`F112 ${name}: 25 streamed turns at two edges fit a small budget under the ${ceiling} ceiling`, async () => {
             const { send } = await clientWith('0.70', ceiling);
-            const answers = await converse(send, form, 25);
+            const answers = await converse(send, form, 25, ceiling);
             const atNewEdge = await send(3, path, next(answers));
             assert.equal(atNewEdge.status, 200, await atNewEdge.text());
         });
@@ -147,7 +154,9 @@ for (const [name, form] of Object.entries(FORMS)) {
     test(`F112 ${name}: a broken turn is charged about its input, and at most one id's bound at an edge without notes`, async () => {
         const { org, send } = await clientWith('50');
         const answers = await converse(send, form, 10);
-        for (const [edge, least, most] of [[3, 10 * OUTPUT, 2500], [STRANGER, 10 * OUTPUT, 20_000]]) {
+        // OpenAI counts what an id stands for. Google cannot, and the id has the limit of 128,000 tokens.
+        const withoutNotes = path === '/v1/responses' ? 2500 : 128_000 + 2500;
+        for (const [edge, least, most] of [[3, 10 * OUTPUT, 2500], [STRANGER, 10 * OUTPUT, withoutNotes]]) {
             writeInstead = (response) => response.write(event({ type: 'response.output_text.delta', delta: 'Well' }), () => response.destroy());
             await (await send(edge, path, next(answers))).text();
             const input = await lastInput(org);
@@ -156,18 +165,22 @@ for (const [name, form] of Object.entries(FORMS)) {
     });
 }
 
-test('F112 a conversation with items fits a small budget after a restart of the leader and the edge', async () => {
-    const { send } = await clientWith('0.70');
-    const [path, next] = FORMS.item_reference;
-    const answers = await converse(send, FORMS.item_reference, 12);
+test('F112 a conversation of each form fits a small budget after a restart of the leader and the edge', async () => {
+    const conversations = [];
+    for (const form of Object.values(FORMS)) {
+        const { send } = await clientWith('0.70');
+        conversations.push({ send, form, answers: await converse(send, form, 12) });
+    }
     await cluster.endEdge(2);
     await cluster.endNode(1);
     await cluster.startNode(1);
     await cluster.startEdge(2);
     await edgesReady(cluster);
-    const response = await send(2, path, next(answers));
-    assert.equal(response.status, 200, await response.text());
-    assert.equal(response.headers.get('x-holdfast-max-output'), '16384');
+    for (const { send, form: [path, next], answers } of conversations) {
+        const response = await send(2, path, next(answers));
+        assert.equal(response.status, 200, await response.text());
+        assertMinimumFits(response);
+    }
 });
 
 test('F112 a chat that a silent ledger cuts is charged its counted input', async () => {
