@@ -106,7 +106,7 @@ test('F95_a_stream_with_a_reported_input_is_closed_at_once', async (t) => {
     assert.ok(readS <= 1 && charge < 2 * bill + CENT);
 });
 
-test('F95 Esc at Gemini costs a cache read, although its early reports lack the cached part', async (t) => {
+test('F95 Esc at a Gemini that stops costs a cache read, although its early reports lack the cached part', async (t) => {
     const each = ({ input, cached }) => `data: ${JSON.stringify({ candidates: [], usageMetadata: { promptTokenCount: input + cached } })}\n\n`;
     const { charge, atMiss, readS } = await interrupt(t, shapes.gemini_cli, { tokens: ENDLESS, each });
     assert.ok(readS <= 1 && charge < atMiss / 2, `$${charge} after ${readS} seconds`);

@@ -137,7 +137,7 @@ export class Site {
             ...route('gpt-6*', 'at-openai', 'openai', '/v1'),
             ...route('gpt-5*', 'goes-on', 'openai', '/v1', 'bills_all = true'),
             ...route('claude-opus-*', 'at-anthropic', 'anthropic', '/v1'),
-            ...route('gemini-*', 'at-gemini', 'gemini', '/v1beta/openai'), ''].join('\n'));
+            ...route('gemini-*', 'at-gemini', 'gemini', '/v1beta/openai', 'bills_all = false'), ''].join('\n'));
         await site.machine.run();
         return site;
     }
