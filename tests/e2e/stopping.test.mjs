@@ -21,7 +21,7 @@ const isTrusted = ({ label, settings = [] }) => TRUSTED_KINDS.includes(label) ||
 const rows = [
     // At this price, the allowance for the thinking of xAI and DashScope would exceed the budget.
     ...PROVIDERS.map((row) => ({ ...row, model: `${row.name}-non-reasoning` })),
-    { ...rowOf('anthropic'), label: 'anthropic-gateway', model: 'gateway-long', settings: ['kind=other'] },
+    { ...rowOf('anthropic'), label: 'anthropic-gateway', model: 'gateway-long', settings: ['kind=other', 'dialects=messages'] },
     { ...rowOf('ollama'), label: 'ollama-cloud', model: 'long:cloud', isCloud: true },
 ].map((row) => ({ label: row.name, ...row, models: [row.model], isPriced: false, outputPrice: '100' }));
 const stopping = rows.filter((row) => isTrusted(row) && !row.isCloud);
