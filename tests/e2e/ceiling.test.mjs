@@ -18,6 +18,8 @@ const cluster = await Cluster.start({ after }, { nodes: 3, edges: 2 });
 await importPrices(cluster, {
     flat: priced({ input_cost_per_request: dollars(PRICE) }),
     tokens: priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.000002' }),
+    // A cheap model is assumed to be fast, so its streams would hold more, and take turns.
+    large: priced({ input_cost_per_token: '0.00001', output_cost_per_token: '0.00002' }),
 });
 
 /** All at once through both edges, half of them streams. Returns their answers. */
@@ -160,11 +162,11 @@ test('F53_ten_streams_of_the_official_client_share_a_budget_that_holds_one_at_fu
     const TOKENS = 400;
     const tenant = await Tenant.create(cluster, 'streams', { deposit: '10' });
     const key = await tenant.key('k');
-    await tenant.budget('key', key.key, '0.05');
+    await tenant.budget('key', key.key, '0.50');
     const openai = new OpenAI({ baseURL: `${cluster.edgeUrl(1)}/v1`, apiKey: key.api_key, maxRetries: 0 });
     const ends = await Promise.all(Array.from({ length: 10 }, async () => {
         const stream = await openai.chat.completions.create({
-            model: 'tokens', stream: true, messages: [{ role: 'user', content: 'hello' }],
+            model: 'large', stream: true, messages: [{ role: 'user', content: 'hello' }],
             metadata: { mock_tokens: String(TOKENS), mock_interval_ms: '20' },
         });
         let end;
@@ -175,7 +177,7 @@ test('F53_ten_streams_of_the_official_client_share_a_budget_that_holds_one_at_fu
     }));
     assert.deepEqual(ends, Array(10).fill('stop'));
     const org = await tenant.quiet();
-    assert.ok(org.usage_nanos >= 10 * TOKENS * 2000 && org.usage_nanos < 10_000_000, `${org.usage_nanos}`);
+    assert.ok(org.usage_nanos >= 10 * TOKENS * 20_000 && org.usage_nanos < 100_000_000, `${org.usage_nanos}`);
 });
 
 // The provider has told what the first turn cost, and the second one sends it again.
