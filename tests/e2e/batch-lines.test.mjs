@@ -73,26 +73,37 @@ async function upload(client, body) {
     return client.files.create({ file: await toFile(Buffer.from(line), 'in.jsonl'), purpose: 'batch' });
 }
 
+/** Sends a body as a line and as a call. Returns what the provider gets of each, and what each reserves. */
+async function lineAndCall(body) {
+    await call(openai, body); // The edge learns the model's habits from this call.
+    const fresh = await clientOf(body.model); // A key's earlier bills would lower the input of its call.
+    const file = await upload(fresh, body);
+    await call(fresh, body);
+    const line = await (await openai.files.content(file.id)).json();
+    const reserves = (await readLog(cluster, 1)).commands.filter(({ command }) => command.command === 'reserve');
+    const [ofLine, ofCall] = reserves.slice(-2).map(({ command }) => command.body.candidates);
+    assert.equal(ofCall[0].model, body.model);
+    return [{ body: line.body, candidates: ofLine }, { body: received, candidates: ofCall }];
+}
+
 for (const [what, model, more] of [
-    ['the_default_bound', 'plain', { max_tokens: undefined, n: 2 }],
     ['a_refused_bound_field', 'newer'],
     ['refused_metadata', 'strict', { metadata: { customer_id: 'c' } }],
     ['an_ignored_bound', 'wordy'],
     ['reasoning_beyond_the_longest_answer', 'grok-short'],
 ]) {
     test(`a_line_is_edited_and_held_like_a_call_with_${what}`, async () => {
-        const body = chat(model, more);
-        await call(openai, body); // The edge learns the model's habits from this call.
-        const fresh = await clientOf(model); // A key's earlier bills would lower the input of its call.
-        const file = await upload(fresh, body);
-        await call(fresh, body);
-        assert.deepEqual((await (await openai.files.content(file.id)).json()).body, received);
-        const reserves = (await readLog(cluster, 1)).commands.filter(({ command }) => command.command === 'reserve');
-        const [ofLine, ofCall] = reserves.slice(-2).map(({ command }) => command.body.candidates);
-        assert.equal(ofCall[0].model, model);
+        const [ofLine, ofCall] = await lineAndCall(chat(model, more));
         assert.deepEqual(ofLine, ofCall);
     });
 }
+
+test('a line without a limit is edited and held like the minimum of a call', async () => {
+    const [ofLine, ofCall] = await lineAndCall(chat('plain', { max_tokens: undefined, n: 2 }));
+    assert.equal(ofCall.body.max_tokens, 50_000);
+    assert.deepEqual(ofLine.body, { ...ofCall.body, max_tokens: 16_384 });
+    assert.deepEqual(ofLine.candidates, ofCall.candidates.map((candidate) => ({ ...candidate, wanted: 0 })));
+});
 
 await tenant.ctl('team', 'create', '--name', 'research', '--models', 'plain');
 const limited = await clientOf('limited', '--team', 'research');
@@ -122,7 +133,7 @@ test('F112_a_line_keeps_its_own_limit_where_a_call_gets_a_lower_one', async () =
     const body = chat('plain', { max_tokens: 50_000 });
     await assert.rejects(upload(client, body), { status: 402, code: 'request_exceeds_budget' });
     await call(client, body);
-    assert.ok(received.max_tokens > 19_000 && received.max_tokens < 20_000, `${received.max_tokens} tokens`);
+    assert.equal(received.max_tokens, 16_384);
 });
 
 test('of_two_providers_with_one_name_a_batch_uses_the_one_that_calls_use', async () => {
