@@ -76,7 +76,7 @@ function dumpWith(spend) {
 }
 
 async function start(t) {
-    const cluster = Cluster.make(t, { nodes: 1, edges: 1 });
+    const cluster = Cluster.make(t, { nodes: 1, edges: 1, mocksStop: false }); // The import compares edge.conf with what it wrote.
     await cluster.init();
     await cluster.startNode(1);
     await cluster.leader();

@@ -23,13 +23,14 @@ export class Cluster {
     /**
      * @param {string} dir
      * @param {{nodes?: number, edges?: number, initArgs?: string[], mockArgs?: string[],
-     *          providerUrl?: string, env?: object, bin?: string, edgeSettings?: string}} options
+     *          providerUrl?: string, env?: object, bin?: string, edgeSettings?: string, mocksStop?: boolean}} options
      *   edgeSettings: more lines for [edge] of each edge. providerUrl: of a provider of the test's
      *   own; no mock is started then. launch(n): {before, env} of ledger node n: a command to start it
      *   through, its own variables, instead: another program of the build, or a path. bin: a folder
-     *   of other programs than the build's, such as a release's; it may be changed later
+     *   of other programs than the build's, such as a release's; it may be changed later. mocksStop: if it is
+     *   false, startEdge does not add `bills_all = false` to the edge's configuration
      */
-    constructor(dir, { nodes = 3, edges = 2, initArgs = [], mockArgs = [], edgeSettings, providerUrl, env, bin, launch = () => ({}) } = {}) {
+    constructor(dir, { nodes = 3, edges = 2, initArgs = [], mockArgs = [], edgeSettings, providerUrl, env, bin, launch = () => ({}), mocksStop = true } = {}) {
         this.dir = dir;
         this.size = { nodes, edges };
         this.initArgs = initArgs;
@@ -39,6 +40,7 @@ export class Cluster {
         this.env = { ...environment, ...env };
         this.bin = bin;
         this.launch = launch;
+        this.mocksStop = mocksStop;
         this.nodes = new Map(); // number -> Program, running ones only
         this.edges = new Map();
         this.started = new Set(); // numbers of nodes that have a data directory
@@ -124,7 +126,9 @@ export class Cluster {
 
     /** launch: as the constructor's function returns it. */
     async startEdge(n, launch) {
-        sayThatMocksStop(join(this.dir, `edge-${n}.conf`));
+        if (this.mocksStop) {
+            sayThatMocksStop(join(this.dir, `edge-${n}.conf`));
+        }
         this.edges.set(n, (await this.#spawn(programs.edge(this, n), `edge-${n}`, launch)).started);
     }
 
