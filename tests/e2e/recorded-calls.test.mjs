@@ -79,8 +79,8 @@ const isUnreported = ({ id, path, answer }) => [1277, 12270, 12306].includes(id)
 /** OpenRouter gave these errors with the status 200. They cost nothing, and get their own status unless they are streams. */
 const isLateError = ({ id }) => [12383, 12395, 12407, 12418].includes(id);
 
-/** Baseten's rows lack the longest answer. So the edge repeats a refused stream once, in case its own bound was too high. */
-const triesOf = ({ id }) => ([11696, 11703, 11716, 11721, 11722].includes(id) ? 2 : 1);
+/** Baseten's rows lack the longest answer. So the edge repeats a refused call once, in case its own bound was too high. */
+const triesOf = ({ id }) => ([11696, 11703, 11706, 11713, 11716, 11721, 11722, 11725, 11731, 11732].includes(id) ? 2 : 1);
 
 /** Its ciphertexts were replaced by short words after the recording, so the request is shorter than the bill says. */
 const SHORTENED = 2171;
