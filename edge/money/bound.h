@@ -91,7 +91,7 @@ struct edge_bound {
     bool for_count; /* This is no bound: the hold only lets the provider count the input. */
     bool counted;   /* The provider's count has entered the bound. */
     bool priority_by_default; /* The hold covers the provider's default tier (tier.h). */
-    bool truncates; /* The provider may leave out input that is too long. */
+    bool truncates;           /* The provider may leave out input that is too long. */
     /* `dearest` names the most expensive kinds of input token and output token that the call can
      * use. If the token counts must be estimated, the tokens are charged as those kinds. */
     struct edge_dearest dearest;

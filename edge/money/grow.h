@@ -29,8 +29,8 @@ enum {
 struct edge_extension {
     uint64_t asked_ms;
     bool under_way;
-    bool failed;  /* It was not granted, */
-    bool refused; /* ... and no later one will be. */
+    bool failed;         /* It was not granted, */
+    bool refused;        /* ... and no later one will be. */
     int64_t most_tokens; /* After a refusal for money, a step adds at most so many. 0: no limit. */
 };
 

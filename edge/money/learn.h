@@ -14,7 +14,7 @@ struct edge_excess_tokens {
 
 /* What the operator should be told. */
 struct edge_findings {
-    bool reported; /* The report was one of this model's own answer. */
+    bool reported;            /* The report was one of this model's own answer. */
     bool priority_by_default; /* It has shown that tier to be the provider's default (tier.h). */
     struct edge_excess_tokens above_billed, above_count, above_output;
 };

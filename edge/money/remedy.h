@@ -32,7 +32,7 @@ enum {
     EDGE_LOWERED_LEAST = 1024, /* A lower output bound would cut too many answers short. */
     /* For a stream with billed earlier turns. They are probably cached, so a try costs little. */
     EDGE_LOWERED_TURN_LEAST = 512,
-    EDGE_LOWERINGS_MAX = 4,         /* After so many lower bounds in a row, the refusal stands. */
+    EDGE_LOWERINGS_MAX = 4, /* After so many lower bounds in a row, the refusal stands. */
     /* A stream at OpenRouter waits this long for other streams to name their hosts (grow.h). */
     EDGE_HOST_WAIT_MS = 30000,
 };

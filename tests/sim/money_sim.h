@@ -201,17 +201,17 @@ struct call {
     bool was_guarded;
     unsigned retries;
     enum edge_provider_end close_cause;
-    uint64_t extended_ms;      /* The extend that is under way ends then. */
-    uint64_t asked_ms;         /* When a waiting call last asked for its hold. */
-    uint64_t waited_ms;        /* The time that all its tries have waited for open holds. */
+    uint64_t extended_ms; /* The extend that is under way ends then. */
+    uint64_t asked_ms;    /* When a waiting call last asked for its hold. */
+    uint64_t waited_ms;   /* The time that all its tries have waited for open holds. */
     /* for the checks */
-    int64_t bound;         /* The request for the provider has this output bound. */
-    bool has_hold;         /* By the ledger's answers, and not by what the machine believes. */
-    int64_t held_nanos;    /* The same. It is without the fee. */
-    int64_t granted_nanos; /* The same with the fee. */
+    int64_t bound;          /* The request for the provider has this output bound. */
+    bool has_hold;          /* By the ledger's answers, and not by what the machine believes. */
+    int64_t held_nanos;     /* The same. It is without the fee. */
+    int64_t granted_nanos;  /* The same with the fee. */
     int64_t reserved_nanos; /* The reserve has granted so much, with the fee. */
-    bool lacks_extend;     /* An extend of this hold was refused, lost or not sent. */
-    bool lacks_target;     /* No target was left for the call. */
+    bool lacks_extend;      /* An extend of this hold was refused, lost or not sent. */
+    bool lacks_target;      /* No target was left for the call. */
     bool had[MISHAPS];
     unsigned reserves;     /* Since its last wait. */
     int64_t unspent_nanos; /* When it got its hold, or was refused. */
@@ -240,14 +240,14 @@ struct world {
     int64_t limit_nanos;
     enum { LIMIT_KEY, LIMIT_ORG, LIMIT_BALANCE, LIMITS } limit;
     int64_t hold_wait_ms, hold_wait_max_ms;
-    bool ledger_is_slow; /* It answers a running stream's extend only at the next tick. */
+    bool ledger_is_slow;       /* It answers a running stream's extend only at the next tick. */
     bool has_thinking_budgets; /* Clients send one where their API and their bound allow it. */
     bool key_is_revoked, bound_was_ignored;
     /* the provider */
     enum vendor vendor;
     int64_t pace;
-    bool stops; /* It stops a stream when the connection closes. */
-    bool is_trusted; /* The edge's table says so of the provider, or of its host at OpenRouter. */
+    bool stops;       /* It stops a stream when the connection closes. */
+    bool is_trusted;  /* The edge's table says so of the provider, or of its host at OpenRouter. */
     bool writes_long; /* Many of its answers need an optional part. */
     bool hides_input;
     enum thinking thinking;

@@ -30,10 +30,10 @@ struct exchange_wait {
     int64_t needed_nanos;          /* Its last reserve has needed so much. */
     struct edge_wait_queue *queue; /* NULL: the call is in none. */
     TAILQ_ENTRY(exchange_wait) entry;
-    uint64_t since_ms;           /* in that queue */
-    uint64_t before_ms;          /* in queues that it has left */
-    bool has_seat;               /* It counts in the shares of its key and org (queue.c). */
-    bool lacked_seat;            /* One of those shares was full when it last wanted to wait. */
+    uint64_t since_ms;  /* in that queue */
+    uint64_t before_ms; /* in queues that it has left */
+    bool has_seat;      /* It counts in the shares of its key and org (queue.c). */
+    bool lacked_seat;   /* One of those shares was full when it last wanted to wait. */
 };
 
 /* `e` tells the refusal `r` by open holds of this org. Returns whether the call has a place. */
