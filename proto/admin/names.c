@@ -72,12 +72,11 @@ static uint64_t hash_of(struct proto_str name)
     int32_t codes[CODES_MAX];
     const size_t n =
         decompose(bare(name), UTF8PROC_CASEFOLD | UTF8PROC_COMPAT | UTF8PROC_IGNORE, codes);
-    size_t kept = 0;
-    int32_t plain[CODES_MAX];
+    uint64_t hash = 0;
     for (size_t i = 0; i < n; i++)
         if ((codes[i] < 0x300 || codes[i] > 0x36f) && !is_second_space(codes, i))
-            plain[kept++] = without_stroke(codes[i]);
-    return base_hash(0, plain, kept * sizeof *plain);
+            hash = base_hash_fold(hash ^ (uint32_t)without_stroke(codes[i]));
+    return hash;
 }
 
 bool admin_names_alike(struct proto_str a, struct proto_str b)

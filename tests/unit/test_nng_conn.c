@@ -8,6 +8,7 @@
 #include "proto/net/listener.h"
 #include "proto/net/nng_conn.h"
 #include "proto/net/revoked.h"
+#include "tests/sim/wrap.h"
 #include "tests/unit/free_port.h"
 #include "tests/unit/store_tmp.h"
 #include "tools/certs/layout.h"
@@ -72,20 +73,15 @@ struct world {
  * and each request whose send has failed. */
 static atomic_long unfreed_messages;
 
-int __real_nng_aio_result(nng_aio *aio);
-int __wrap_nng_aio_result(nng_aio *aio);
-void __real_nng_msg_free(nng_msg *m);
-void __wrap_nng_msg_free(nng_msg *m);
-
 /* Each callback asks for its result once. A send that has succeeded has no message left. */
-int __wrap_nng_aio_result(nng_aio *aio)
+WRAP(int, nng_aio_result, nng_aio *aio)
 {
     if (nng_aio_get_msg(aio) != NULL)
         unfreed_messages++;
     return __real_nng_aio_result(aio);
 }
 
-void __wrap_nng_msg_free(nng_msg *m)
+WRAP(void, nng_msg_free, nng_msg *m)
 {
     unfreed_messages--;
     __real_nng_msg_free(m);
