@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/cost/profile_table.h"
 
+#include "proto/base/hash.h"
+
 #include <pthread.h>
 #include <stdio.h>
 #include <string.h>
@@ -72,9 +74,7 @@ struct place {
 
 static struct place place_of(const struct edge_profile_table *t, uint64_t owner, const char *model)
 {
-    uint64_t hash = owner;
-    for (const char *c = model; *c != '\0'; c++)
-        hash = hash * 31 + (unsigned char)*c;
+    const uint64_t hash = base_hash_text(owner, model);
     for (unsigned slot = (unsigned)(hash % SLOTS);; slot = (slot + 1) % SLOTS) {
         struct entry *e = t->slots[slot];
         if (e == NULL || (e->row.owner == owner && strcmp(e->row.model, model) == 0))
