@@ -5,7 +5,6 @@
 #include "proto/base/loopback.h"
 #include "proto/base/url.h"
 #include "proto/http/server_tls.h"
-#include "proto/text.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -133,14 +132,11 @@ int edge_web_config_read_api(struct edge_web_config *c, struct base_conf *conf, 
                               "https://llm.example.com");
     if (given != NULL)
         return base_conf_text(conf, section, "api_url", c->api_url, sizeof c->api_url, error);
-    char address[BASE_URL_ADDRESS_BYTES];
-    struct base_url api;
-    (void)base_url_parse(&api, c->url);
-    api.port = port;
-    api.has_port = true;
-    struct proto_text t = proto_text_over(c->api_url, sizeof c->api_url);
-    proto_text_put(&t, tls ? "https://" : "http://");
-    proto_text_put(&t, base_url_address(&api, address));
+    /* The host is copied as it is written, because `url` may have one that the parser refuses. */
+    const char *host = base_url_after_scheme(c->url);
+    const size_t n = host[0] == '[' ? strcspn(host, "]") + 1 : strcspn(host, ":/");
+    (void)snprintf(c->api_url, sizeof c->api_url, "%s://%.*s:%u", tls ? "https" : "http", (int)n,
+                   host, port);
     return 0;
 }
 
