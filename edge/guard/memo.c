@@ -49,27 +49,32 @@ struct shard {
 struct edge_memo {
     /* First, so that no set lies on more lines of the cache than it must. */
     struct entry entries[EDGE_MEMO_TEXTS];
-    OSSL_LIB_CTX *openssl; /* The machine's openssl.cnf does not apply to it. */
-    EVP_MAC *poly1305;
     uint8_t poly1305_key[POLY1305_KEY_BYTES];
     uint8_t key[crypto_shorthash_siphashx24_KEYBYTES];
     struct shard shards[SHARDS];
 };
 
+/* These live as long as the process. The machine's openssl.cnf does not apply to the context. */
+static OSSL_LIB_CTX *openssl;
+static EVP_MAC *poly1305;
+
+static void fetch_poly1305(void)
+{
+    openssl = OSSL_LIB_CTX_new();
+    if (openssl != NULL)
+        poly1305 = EVP_MAC_fetch(openssl, "POLY1305", NULL);
+}
+
 struct edge_memo *edge_memo_new(void)
 {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    (void)pthread_once(&once, fetch_poly1305);
+    if (poly1305 == NULL)
+        return NULL;
     struct edge_memo *m = /* its pages take memory only when they are used */
         mmap(NULL, sizeof *m, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     if (m == MAP_FAILED)
         return NULL;
-    m->openssl = OSSL_LIB_CTX_new();
-    if (m->openssl != NULL)
-        m->poly1305 = EVP_MAC_fetch(m->openssl, "POLY1305", NULL);
-    if (m->poly1305 == NULL) {
-        OSSL_LIB_CTX_free(m->openssl);
-        munmap(m, sizeof *m);
-        return NULL;
-    }
     base_pages_large(m->entries, sizeof m->entries);
     base_random(m->key, sizeof m->key);
     base_random(m->poly1305_key, sizeof m->poly1305_key);
@@ -105,8 +110,6 @@ void edge_memo_free(struct edge_memo *m)
         shrink(&m->shards[i], 0);
         pthread_mutex_destroy(&m->shards[i].lock);
     }
-    EVP_MAC_free(m->poly1305);
-    OSSL_LIB_CTX_free(m->openssl);
     munmap(m, sizeof *m);
 }
 
@@ -122,7 +125,7 @@ bool edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
     v->scanned = v->remembered = v->added = 0;
     v->n_expected = v->next_expected = 0;
     v->memo = m;
-    v->poly1305 = EVP_MAC_CTX_new(m->poly1305);
+    v->poly1305 = EVP_MAC_CTX_new(poly1305);
     crypto_shorthash_siphashx24(v->key, (const uint8_t *)both, sizeof both, m->key);
     return v->poly1305 != NULL;
 }
