@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The cases in one process. tests/e2e/lib/cases.mjs runs them against a cluster.
 hf_node_test(cases.solo solo.test.mjs)
-set_tests_properties(cases.solo PROPERTIES TIMEOUT 600 COST 100
+# Under the address sanitizer, they take seven minutes on an idle machine.
+set_tests_properties(cases.solo PROPERTIES TIMEOUT 1200 COST 100
     ENVIRONMENT "HOLDFAST_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
