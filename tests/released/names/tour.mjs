@@ -136,6 +136,12 @@ export class Tour {
         stop.abort();
     }
 
+    /** An edge reports its own refusals only once a second (edge/settle/tally.h). The last one was a guardrail's. */
+    async awaitRefusals({ name }) {
+        const isBlocked = ({ refusal }) => refusal?.guardrail !== undefined;
+        await until(`the refusals of ${name}`, async () => (await this.cluster.ctl('calls', '--org', name)).calls.some(isBlocked));
+    }
+
     async read({ name, send, org }) {
         await each(['org show', 'team list', 'key list', 'budget list', 'audit', 'budget show --budget 2 --name ann', 'customer list',
             'limit list', 'guardrail list', 'guardrail show --name strict', 'guardrail bindings', 'prompt list', 'token list',
@@ -159,6 +165,7 @@ export class Tour {
         const orgs = await Promise.all(Object.entries(ways).map(([name, send]) => this.makeOrg(send, name)));
         await each(orgs, (one) => this.spend(one, others));
         await Promise.all(orgs.map((one) => this.alerts(one)));
+        await each(orgs, (one) => this.awaitRefusals(one));
         await until('the usage store', async () => (await cluster.ctl('status')).nodes.every((node) => node.usage_lag === 0));
         await Promise.all(orgs.map((one) => this.read(one)));
         writeFileSync(this.path('key.txt'), orgs[0].keys.web);
