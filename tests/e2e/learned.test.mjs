@@ -9,7 +9,7 @@ import { Cluster } from './lib/cluster.mjs';
 import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
 import { Reload, ended } from './lib/hand-over.mjs';
 import { INPUT_TOKENS, PacedProvider } from './lib/paced-provider.mjs';
-import { Tenant, dollars, edgesReady, importPrices, nanos, post, priced } from './lib/tenant.mjs';
+import { Tenant, dollars, edgesReady, importPrices, nanos, post, priced, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const [INPUT_NANOS, OUTPUT_NANOS, PRIORITY_TIMES] = [1000, 40_000, 2];
@@ -79,10 +79,11 @@ async function orgWith(budget) {
             const before = calls().length;
             const stream = send({ pace: 1, hidden: 100 }, fields);
             const { response } = await until('the stream at the provider', () => calls()[before]);
-            const { held_nanos: held } = await tenant.show();
             response.destroy();
             await stream;
-            return Math.round(held / OUTPUT_NANOS / 100) * 100;
+            const { commands } = await readLog(cluster, 1);
+            const { result } = commands.findLast(({ command }) => command.command === 'reserve');
+            return Math.round(result.body.amount / OUTPUT_NANOS / 100) * 100;
         },
     };
 }

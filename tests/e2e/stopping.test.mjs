@@ -74,9 +74,9 @@ describe('a provider that goes on', { concurrency: 4 }, () => {
 
 test('a stream that ends for its client before the first byte is read to its end', async (t) => {
     const row = rows.find(({ label }) => label === 'bedrock');
+    const { promise: begins, resolve: letModelBegin } = Promise.withResolvers();
     const begin = async (signal) => {
-        // The model thinks up to its limit, for 12.5 seconds. An edge notices a pause within nine.
-        const run = mocks.get(row).newRun({ tokens: 5 * TOKENS, pace: 160, goesOn: true });
+        const run = mocks.get(row).newRun({ tokens: 5 * TOKENS, pace: 4000, goesOn: true, begins });
         const text = ask(await installation.newKey(t, run.name, DOLLAR), row, run, signal).then((response) => response.text(), String);
         await until('the provider to get the call', () => run.calls.length > 0);
         return { run, text };
@@ -87,6 +87,7 @@ test('a stream that ends for its client before the first byte is read to its end
     await installation.ctl('org', 'pause');
     t.after(() => installation.ctl('org', 'resume'));
     assert.match(await paused.text, /paused/);
+    letModelBegin();
     for (const { run } of [left, paused]) {
         assert.ok(await chargedBill(row, run) > 0.2 * DOLLAR);
     }

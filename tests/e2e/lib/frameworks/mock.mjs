@@ -18,6 +18,7 @@ const JSON_TYPE = { 'content-type': 'application/json' };
  * @property {number} [reasoning] So many of these tokens are hidden, instead of the usual share.
  * @property {number} pace Tokens a second, or Infinity.
  * @property {boolean} [goesOn] The model finishes a stream whose connection has closed, and bills all of it.
+ * @property {Promise<void>} [begins] The model writes nothing before this has resolved.
  * @property {number} [breaks] The connection of this call, counted from 1, is dropped after half of the answer.
  * @property {{name: string, inputOf: (step: number) => object}} [tool] The model calls this tool instead of TOOL.
  * @property {number} [steps] The model needs this many calls instead of STEPS.
@@ -139,6 +140,7 @@ export class Mock {
         const round = 1 + Math.max(0, ...run.calls.filter(({ isOpen }) => !isOpen).map((ended) => ended.round));
         const call = { ...input, output: 0, round, isOpen: true, isBroken: false };
         const breaks = run.calls.push(call) === run.breaks;
+        await run.begins;
 
         // The model always finishes a non-streaming response.
         for (const part of stream) {
