@@ -7,7 +7,9 @@
 #include "proto/net/nng_socket.h"
 
 #include "proto/base/check.h"
+#include "proto/base/clock.h"
 #include "proto/net/conn_maker.h"
+#include "proto/net/keyring.h"
 #include "proto/net/nng_engine.h"
 #include "proto/net/nng_library.h"
 
@@ -38,6 +40,7 @@ struct net_socket {
     nng_dialer dialer;
     struct net_link *link;
     size_t queue_max;
+    int64_t certificate_ends_s; /* of our own */
 
     pthread_mutex_t mutex; /* guards the fields below */
     unsigned users;        /* the owner, the dialling thread, and a send under way */
@@ -246,6 +249,13 @@ int net_socket_send(struct net_socket *s, struct net_frame *f)
     return rv;
 }
 
+static const char *cause_in_handshake(const struct net_socket *s)
+{
+    if (s->certificate_ends_s > 0 && s->certificate_ends_s < base_wall_us() / 1000000)
+        return "closed by the other side in the handshake: our certificate has expired";
+    return NET_CLOSED_IN_HANDSHAKE;
+}
+
 /* A failed connect has libuv's words, as between nodes. */
 static const char *cause_of(struct net_socket *s)
 {
@@ -256,7 +266,7 @@ static const char *cause_of(struct net_socket *s)
     if (s->has_connected)
         return NET_SOCKET_ENDED;
     if (net_link_has_begun(s->link))
-        return NET_CLOSED_IN_HANDSHAKE;
+        return cause_in_handshake(s);
     switch (s->error) {
     case NNG_ECONNREFUSED:
         return uv_strerror(UV_ECONNREFUSED);
@@ -401,6 +411,7 @@ static struct net_socket *dial(const struct net_conn_config *config, const char 
         return NULL;
     }
     s->queue_max = config->queue_max;
+    s->certificate_ends_s = net_keyring_dates(net_tls_keyring(config->tls)).ends_s;
     s->wake = wake;
     s->has_connected = false;
     s->error = 0;

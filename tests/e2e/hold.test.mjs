@@ -7,6 +7,7 @@ import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { program, root, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
+import { redated } from './lib/reload.mjs';
 import { Tenant, nanos, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -30,6 +31,17 @@ test('F63_a_job_is_charged_what_it_reports', async () => {
     assert.equal(done.status, 7, 'the exit status is the job\'s');
     assert.match(done.stderr, /^holdfast-hold: charged \$1\.25, released \$1\.25 \(hold [0-9a-f-]{36}\)\n$/);
     assert.equal(await spent(), nanos('1.25'));
+});
+
+test('F63_a_cost_counts_as_programs_print_floats_and_is_rounded_up', async () => {
+    const { hold, spent } = await payer();
+    let sum = 0;
+    for (const [printed, charged] of [['1e-05', '0.00001'], ['2.5E-7', '0.00000025'], ['0.30000000000000004', '0.300000001'], ['0.5 USD', '0.5']]) {
+        await hold('1', ['sh', '-c', `echo ${printed} >"$HOLDFAST_COST_FILE"`]);
+        sum += nanos(charged);
+        assert.equal(await spent(), sum, printed);
+    }
+    assert.match((await hold('1', ['sh', '-c', 'echo -1e-05 >"$HOLDFAST_COST_FILE"'])).stderr, /the whole \$1\.00/);
 });
 
 test('F63_a_job_that_reports_nothing_or_nonsense_or_too_much_costs_the_maximum', async () => {
@@ -83,6 +95,20 @@ test('F63_a_missing_certificate_is_named_at_once', async (t) => {
         ['--config', wrong, '--max', '1', '--timeout', '1h', '--', 'true'], { env, check: false });
     assert.equal(status, 125);
     assert.match(stderr, /not started: .*no\.(pem|crt): No such file/);
+});
+
+test('F120_an_expired_certificate_is_named_as_the_cause', async (t) => {
+    const { env } = await payer();
+    const dir = temporary(t);
+    for (const name of ['ctl.conf', 'cluster.conf', 'certs']) {
+        cpSync(join(cluster.dir, name), join(dir, name), { recursive: true });
+    }
+    const certificate = join(dir, 'certs/ctl.pem');
+    writeFileSync(certificate, redated(readFileSync(certificate, 'utf8'), 2020, 2021));
+    const args = ['--config', join(dir, 'ctl.conf'), '--max', '1', '--timeout', '2', '--', 'true'];
+    const { status, stderr } = await run(program('holdfast-hold'), args, { env, check: false });
+    assert.equal(status, 125);
+    assert.match(stderr, /our certificate has expired/);
 });
 
 test('F63_a_job_outlives_the_leader_and_is_charged_once', async (t) => {
