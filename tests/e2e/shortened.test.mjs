@@ -7,6 +7,7 @@ import { inspect } from 'node:util';
 import { createOpenAICompatible } from '@ai-sdk/openai-compatible';
 import Anthropic from '@anthropic-ai/sdk';
 import { GoogleGenAI } from '@google/genai';
+import { GoogleGenerativeAI } from '@google/generative-ai';
 import OpenAI from 'openai';
 import { HALF, MODELS, startAtLimit } from './lib/at-limit.mjs';
 import { FRAMEWORKS, vercelConversation } from './lib/frameworks/frameworks.mjs';
@@ -75,6 +76,18 @@ test('F119 an answer at the edge\'s own limit', async (file) => {
             }
         }
     }
+
+    await file.test('Google\'s first SDK raises an error for the last chunk of a stream, and for its whole text', async () => {
+        const error = await failure('gemini', async (key, model) => {
+            const client = new GoogleGenerativeAI(key).getGenerativeModel({ model }, { baseUrl: url });
+            const { stream, response } = await client.generateContentStream('Write.');
+            const chunks = await all(stream);
+            assert.throws(() => chunks.at(-1).text(), INCOMPLETE);
+            return (await response).text();
+        });
+        assert.match(error.message, /^\[GoogleGenerativeAI Error]/);
+        assert.match(error.message, INCOMPLETE);
+    });
 
     const compatible = (base, apiKey, model) => createOpenAICompatible({ name: 'edge', baseURL: `${base}/v1`, apiKey })(model);
     const frameworks = [...FRAMEWORKS, { name: 'vercel', converse: vercelConversation, clients: { chat: compatible } }];

@@ -104,17 +104,20 @@ static struct edge_error without_statuses(const struct edge_exchange *x)
     return plain;
 }
 
-/* ---- LangChain JS at Gemini ---- */
+/* ---- @google/generative-ai ---- */
 
 /* A part should be an object. Google's SDK accepts a string, and LangChain then throws an error that
- * quotes it, in the loop that reads the stream. */
+ * quotes it, in the loop that reads the stream. The SDK's own text() throws only at three finish
+ * reasons. The other two, SAFETY and RECITATION, would blame the content. */
 static void write_bare_part(struct edge_exchange *x)
 {
-    char event[LINE_BYTES];
+    char event[2 * LINE_BYTES];
+    const struct proto_str message = proto_str_of(x->error.message);
     struct proto_text t = proto_text_over(event, sizeof event);
-    proto_text_put(&t,
-                   "data: {\"candidates\":[{\"finishReason\":\"OTHER\",\"content\":{\"parts\":[");
-    proto_text_json(&t, proto_str_of(x->error.message));
+    proto_text_put(&t, "data: {\"candidates\":[{\"finishReason\":\"LANGUAGE\",\"finishMessage\":");
+    proto_text_json(&t, message);
+    proto_text_put(&t, ",\"content\":{\"parts\":[");
+    proto_text_json(&t, message);
     proto_text_put(&t, "]}}]}\n\n");
     http_write(x->request.http, event, t.n);
 }
