@@ -84,7 +84,8 @@ static int64_t full_output(const struct edge_try *t, int64_t usual, uint32_t mod
     int64_t longest = model_max > 0 ? model_max : INT64_MAX;
     if (amends->named_bound > 0)
         longest = MIN(longest, amends->named_bound);
-    return has_default_bound(t) ? longest : MIN(usual, longest);
+    const bool is_edges = has_default_bound(t) || usual == amends->lower_bound;
+    return is_edges ? longest : MIN(usual, longest);
 }
 
 static void begin_optional(const struct edge_try *t, struct edge_bound *b,

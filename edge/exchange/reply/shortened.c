@@ -51,7 +51,7 @@ static bool has_token_limit(const struct edge_exchange *x)
     return false;
 }
 
-/* A higher bound of the client gets no more of the money. It helps only if a strict limit on tokens
+/* A higher bound of the client seldom gets more of the money. It does help if a strict limit on tokens
  * has denied the optional part, and the ledger does not tell whether a limit is strict. */
 static void explain_share(const struct edge_exchange *x, struct edge_error *e)
 {
@@ -59,9 +59,9 @@ static void explain_share(const struct edge_exchange *x, struct edge_error *e)
     const struct edge_call *call = t.call;
     edge_error_add(e, "running calls may hold only a share of the money that is left, at most a "
                       "quarter. Ask an administrator for more money");
-    if (!call->stream && !t.strict_ceiling && !edge_try_may_go_on(&t))
+    if (!call->stream && call->choices == 1 && !t.strict_ceiling && !edge_try_may_go_on(&t))
         edge_error_add(e, ", or stream the response");
-    edge_error_add(e, ".");
+    edge_error_add(e, ". If other calls are running, try again after them.");
     if (call->max_output == 0 && has_token_limit(x))
         edge_error_add(e, " Under a strict limit on tokens, set a higher %s.",
                        call->dialect->bound_field);
@@ -80,6 +80,8 @@ static void explain_bound(const struct edge_exchange *x, struct edge_error *e)
     else if (k->strict && k->output == b->max_output)
         edge_error_add(e, "a strict limit on tokens does not allow more. Ask an administrator to "
                           "raise that limit.");
+    else if (call->amends.lower_bound == b->max_output)
+        edge_error_add(e, "the provider has refused a higher one.");
     else if (call->max_output > 0 || b->optional.nanos > b->amount_nanos)
         explain_share(x, e);
     else if ((b->flags & PROTO_RESERVE_UNPRICED) != 0)
