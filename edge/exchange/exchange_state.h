@@ -154,6 +154,7 @@ static inline struct edge_answer exchange_shown(const struct edge_exchange *x)
         .stalled = r->client_is_slow || r->lacked_memory,
         .shut_down = x->plan.shut_down,
         .lacked_ledger = r->lacked_ledger,
+        .client_hinders = r->client_is_slow || r->lacked_place,
     };
 }
 

@@ -45,7 +45,9 @@ static enum exchange_state report_and_act(struct edge_exchange *x, const struct 
 
 enum exchange_state exchange_left(struct edge_exchange *x)
 {
-    const bool may_read_on = fetch_was_sent(x->reply.fetch) && exchange_has_place(x);
+    const bool has_place = exchange_lingers(x) || exchange_has_place(x);
+    const bool may_read_on = fetch_was_sent(x->reply.fetch) && has_place;
+    x->reply.lacked_place = !has_place;
     const struct edge_event event = {.kind = EDGE_ON_left, .parting.may_read_on = may_read_on};
     return report_and_act(x, &event);
 }
@@ -62,10 +64,13 @@ enum exchange_state exchange_shut_down(struct edge_exchange *x)
 /* The client gets x->error now; the provider's answer may be read on. */
 static enum exchange_state dismiss(struct edge_exchange *x, enum edge_event_kind kind)
 {
+    const bool has_place = exchange_has_place(x);
+    const bool is_revoked = x->permit.barred == PROTO_KEY_REVOKED;
     const struct edge_event event = {
         .kind = kind,
-        .parting = {.may_read_on = fetch_body_sent(x->reply.fetch) && exchange_has_place(x),
-                    .is_revoked = x->permit.barred == PROTO_KEY_REVOKED}};
+        .parting = {.may_read_on = fetch_body_sent(x->reply.fetch) && has_place,
+                    .is_revoked = is_revoked}};
+    x->reply.lacked_place = is_revoked && !has_place;
     return report_and_act(x, &event);
 }
 

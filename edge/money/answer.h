@@ -29,6 +29,8 @@ struct edge_answer {
     bool stalled;   /* The edge does not read it, because of a slow client or for lack of memory. */
     bool shut_down; /* The end of the edge has cut the call. */
     bool lacked_ledger; /* The edge has cut the call, because it could not reach the ledger. */
+    /* Its client is slow, or has left or revoked its key when no more calls could be read on. */
+    bool client_hinders;
 };
 
 /* The try is sent now. Starts the count of its output. */

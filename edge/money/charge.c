@@ -146,12 +146,11 @@ static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
     return goes_on_unread(t, a) && !may_be_usual;
 }
 
-/* Returns whether the edge has had to close the call because of what its client did, such as leaving
- * when no more calls can be read on. A client must not get an optional part for less that way. */
+/* Returns whether the edge has had to close the call because of what its client did. A client must not
+ * get an optional part for less that way. */
 static bool is_closed_for_client(const struct edge_answer *a)
 {
-    const bool by_client = edge_end_is_deserted(a->end) || a->stalled;
-    return by_client && edge_end_is_closed(a->end) && !a->shut_down;
+    return a->client_hinders && edge_end_is_closed(a->end) && !a->shut_down;
 }
 
 /* Returns the most tokens that the text and the time allow. */

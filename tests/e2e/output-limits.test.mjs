@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // F119: a call that holds its whole output limit gets a minimum, and more while money is ample. A failure pays only for the minimum.
 import assert from 'node:assert/strict';
+import { setMaxListeners } from 'node:events';
 import { after, test } from 'node:test';
 import { MINUTE_MS } from './lib/fast-clock.mjs';
 import { MINIMUM, MODEL_OUTPUT, startGated } from './lib/gated.mjs';
 import { PRICE } from './lib/scripted.mjs';
 import { nanos } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
 
 const { cluster, clock, orgWith } = await startGated({ after }, ['', '', '']);
 const STREAM = { model: 'relayed', stream: true };
@@ -69,6 +71,26 @@ test('a non-streaming call that a proxy gives up pays for a limit of its own tha
     end({ status: 504 });
     await result;
     assertBetween((await org.quiet()).usage_nanos / PRICE.output, 64_000, 64_100);
+});
+
+test('a client that leaves when no more calls can be read on pays for its optional part', async () => {
+    const PLACES_OF_KEY = 500;
+    const { org, call, arrival } = await orgWith('leaving', '9000');
+    const stop = new AbortController();
+    setMaxListeners(0, stop.signal);
+    const results = [], running = [];
+    for (let i = 0; i <= PLACES_OF_KEY; i++) {
+        results.push(assert.rejects(call(`call ${i}`, undefined, { edge: 2, signal: stop.signal })));
+    }
+    for (let i = 0; i <= PLACES_OF_KEY; i++) {
+        running.push(await arrival(`call ${i}`));
+    }
+    stop.abort();
+    await Promise.all(results);
+    const paid = await until('the charge of the closed call', async () => (await org.show()).usage_nanos);
+    running.forEach(({ end }) => end({ tokens: 1 }));
+    await org.quiet();
+    assertBetween(paid / PRICE.output, MODEL_OUTPUT, MODEL_OUTPUT + 100);
 });
 
 test('each turn of a long conversation at two edges gets its whole limit', async () => {
