@@ -57,6 +57,15 @@ int proto_money_parse(struct proto_str typed, int64_t *nanos)
     return 0;
 }
 
+int proto_money_parse_printed(struct proto_str text, int64_t *nanos)
+{
+    char plain[PROTO_PLAIN_MAX];
+    if (proto_money_parse(text, nanos) == 0)
+        return *nanos < 0 ? -ERANGE : 0;
+    const struct proto_str number = without_currency(proto_str_of(proto_plain(text, plain)));
+    return proto_decimal_scale(number, DECIMALS, nanos);
+}
+
 const char *proto_money_expected(struct proto_str text)
 {
     int64_t nanos = 0;

@@ -25,6 +25,10 @@ static inline bool proto_sub(int64_t a, int64_t b, int64_t *difference)
  * "5.". At most nine decimals; no exponent, no comma. 0, -EINVAL (not such a text) or -ERANGE (does
  * not fit). */
 __attribute__((warn_unused_result)) int proto_money_parse(struct proto_str text, int64_t *nanos);
+/* The same for a cost that a program has printed, often as a float: "1e-05", "0.30000000000000004 USD".
+ * It is rounded up. A negative one gives -ERANGE. */
+__attribute__((warn_unused_result)) int proto_money_parse_printed(struct proto_str text,
+                                                                  int64_t *nanos);
 
 /* For an error: what a text that is no amount from 0 on should be, as "dollars without a comma".
  * Static text. */

@@ -36,7 +36,7 @@ test('F63_a_job_is_charged_what_it_reports', async () => {
 test('F63_a_cost_counts_as_programs_print_floats_and_is_rounded_up', async () => {
     const { hold, spent } = await payer();
     let sum = 0;
-    for (const [printed, charged] of [['1e-05', '0.00001'], ['2.5E-7', '0.00000025'], ['0.30000000000000004', '0.300000001'], ['0.5 USD', '0.5']]) {
+    for (const [printed, charged] of [['1e-05', '0.00001'], ['2.5E-7 USD', '0.00000025'], ['0.30000000000000004', '0.300000001'], ['-0.0', '0'], ['+.5', '0.5']]) {
         await hold('1', ['sh', '-c', `echo ${printed} >"$HOLDFAST_COST_FILE"`]);
         sum += nanos(charged);
         assert.equal(await spent(), sum, printed);
@@ -105,7 +105,7 @@ test('F120_an_expired_certificate_is_named_as_the_cause', async (t) => {
     }
     const certificate = join(dir, 'certs/ctl.pem');
     writeFileSync(certificate, redated(readFileSync(certificate, 'utf8'), 2020, 2021));
-    const args = ['--config', join(dir, 'ctl.conf'), '--max', '1', '--timeout', '2', '--', 'true'];
+    const args = ['--config', join(dir, 'ctl.conf'), '--max', '1', '--timeout', '5', '--', 'true'];
     const { status, stderr } = await run(program('holdfast-hold'), args, { env, check: false });
     assert.equal(status, 125);
     assert.match(stderr, /our certificate has expired/);

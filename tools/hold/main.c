@@ -152,15 +152,6 @@ static struct proto_str last_line(const char *text, size_t n)
     return (struct proto_str){text + from, (uint32_t)(n - from)};
 }
 
-/* A program often prints a float, with an exponent or with many decimals. That is rounded up. */
-static bool parse_cost(struct proto_str text, int64_t *nanos)
-{
-    enum { NANO_DIGITS = 9 };
-    if (proto_money_parse(text, nanos) == 0)
-        return *nanos >= 0;
-    return proto_decimal_scale(text, NANO_DIGITS, nanos) == 0;
-}
-
 static int64_t reported_cost(const struct hold *h)
 {
     size_t n = 0;
@@ -171,7 +162,7 @@ static int64_t reported_cost(const struct hold *h)
         warnx("the command did not say what it cost: the whole $%s is charged",
               proto_dollars(h->max_nanos).text);
         cost = h->max_nanos;
-    } else if (!parse_cost(line, &cost)) {
+    } else if (proto_money_parse_printed(line, &cost) != 0) {
         warnx(
             "the command said that it cost '%.*s', which are no dollars: the whole $%s is charged",
             (int)(line.n < 60 ? line.n : 60), line.p, proto_dollars(h->max_nanos).text);
