@@ -35,11 +35,12 @@ void exchange_part(struct edge_exchange *x, enum exchange_finish of_stream)
 bool exchange_reads_past_cut(struct edge_exchange *x, bool awaits_review)
 {
     const bool had_client = !exchange_lingers(x);
-    const struct edge_event event = {.kind = EDGE_ON_cut,
-                                     .parting = {.may_read_on = had_client &&
-                                                                fetch_body_sent(x->reply.fetch) &&
-                                                                exchange_has_place(x),
-                                                 .awaits_review = awaits_review}};
+    const bool has_place = had_client && exchange_has_place(x);
+    const struct edge_event event = {
+        .kind = EDGE_ON_cut,
+        .parting = {.may_read_on = has_place && fetch_body_sent(x->reply.fetch),
+                    .awaits_review = awaits_review}};
+    x->reply.lacked_place |= had_client && !has_place && exchange_guard_refuses(x);
     if (exchange_start_action(x, exchange_tell(x, &event)) == EDGE_DO_stop)
         return false;
     if (!exchange_lingers(x)) {

@@ -34,7 +34,7 @@ struct exchange_reply {
     bool client_is_slow; /* the provider is paused until edge_exchange_writable */
     bool lacked_memory;  /* the provider has been paused until there was memory */
     bool lacked_ledger;  /* as in struct edge_answer */
-    bool lacked_place;   /* The client has left or revoked its key, and the edge cannot read on. */
+    bool lacked_place;   /* The client has ended its answer, and the edge has no room to read on. */
     uint64_t delay_ms;   /* The error's body asks the edge to wait so long; 0: it does not. */
     uint64_t error_after_ms; /* as in struct edge_answer */
     bool end_has_report;     /* as in struct edge_answer */

@@ -29,7 +29,8 @@ struct edge_answer {
     bool stalled;   /* The edge does not read it, because of a slow client or for lack of memory. */
     bool shut_down; /* The end of the edge has cut the call. */
     bool lacked_ledger; /* The edge has cut the call, because it could not reach the ledger. */
-    /* Its client is slow, or has left or revoked its key when no more calls could be read on. */
+    /* Its client is slow. Or no more calls could be read on when the client left, revoked its key or
+     * made a guardrail block the answer. */
     bool client_hinders;
 };
 

@@ -73,24 +73,36 @@ test('a non-streaming call that a proxy gives up pays for a limit of its own tha
     assertBetween((await org.quiet()).usage_nanos / PRICE.output, 64_000, 64_100);
 });
 
-test('a client that leaves when no more calls can be read on pays for its optional part', async () => {
+test('when no more calls can be read on, a client that leaves or provokes a guardrail pays for its optional part', async (t) => {
     const PLACES_OF_KEY = 500;
-    const { org, call, arrival } = await orgWith('leaving', '9000');
+    const { org, call, serve, arrival } = await orgWith('leaving', '9000');
+    await org.ctl('guardrail', 'put', '--name', 'birds', '--words', 'block', '--word-list', 'heron');
+    await org.ctl('guardrail', 'bind', '--name', 'birds', '--scope', 'org');
+    let paid = 0;
+    async function assertPaysWholeLimit() {
+        const before = paid;
+        paid = await until('the charge of the closed call', async () => {
+            const { usage_nanos: now } = await org.show();
+            return now > before && now;
+        });
+        assertBetween((paid - before) / PRICE.output, MODEL_OUTPUT, MODEL_OUTPUT + 100);
+    }
+
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
-    const results = [], running = [];
-    for (let i = 0; i <= PLACES_OF_KEY; i++) {
-        results.push(assert.rejects(call(`call ${i}`, undefined, { edge: 2, signal: stop.signal })));
-    }
-    for (let i = 0; i <= PLACES_OF_KEY; i++) {
-        running.push(await arrival(`call ${i}`));
-    }
+    const texts = Array.from({ length: PLACES_OF_KEY + 1 }, (_, i) => `call ${i}`);
+    const results = texts.map((text) => assert.rejects(call(text, undefined, { edge: 2, signal: stop.signal })));
+    const running = await Array.fromAsync(texts, (text) => arrival(text));
+    t.after(() => {
+        running.forEach(({ end }) => end({ tokens: 1 }));
+        return org.quiet();
+    });
     stop.abort();
     await Promise.all(results);
-    const paid = await until('the charge of the closed call', async () => (await org.show()).usage_nanos);
-    running.forEach(({ end }) => end({ tokens: 1 }));
-    await org.quiet();
-    assertBetween(paid / PRICE.output, MODEL_OUTPUT, MODEL_OUTPUT + 100);
+    await assertPaysWholeLimit();
+
+    await Promise.all([call('blocked', undefined, { ...STREAM, edge: 2 }), serve('blocked', { unfinished: `A heron.${' And so on.'.repeat(50)}` })]);
+    await assertPaysWholeLimit();
 });
 
 test('each turn of a long conversation at two edges gets its whole limit', async () => {

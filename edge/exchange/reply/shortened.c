@@ -81,7 +81,7 @@ static void explain_bound(const struct edge_exchange *x, struct edge_error *e)
         edge_error_add(e, "a strict limit on tokens does not allow more. Ask an administrator to "
                           "raise that limit.");
     else if (call->amends.lower_bound == b->max_output)
-        edge_error_add(e, "the provider has refused a higher one.");
+        edge_error_add(e, "the provider has refused a higher one. Set %s yourself.", field);
     else if (call->max_output > 0 || b->optional.nanos > b->amount_nanos)
         explain_share(x, e);
     else if ((b->flags & PROTO_RESERVE_UNPRICED) != 0)

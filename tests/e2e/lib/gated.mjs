@@ -41,7 +41,11 @@ export async function startGated(t, settings) {
         const { promise, resolve } = Promise.withResolvers();
         const limit = body.max_tokens ?? body.max_completion_tokens;
         sent.set(body.messages[0].content.trim(), { limit, body, end: (how = {}) => resolve(how) });
-        const { tokens = ANSWER_TOKENS, status } = await promise;
+        const { tokens = ANSWER_TOKENS, status, unfinished } = await promise;
+        if (unfinished) {
+            response.writeHead(200, { 'content-type': 'text/event-stream' }).write(event({ choices: [{ index: 0, delta: { content: unfinished } }] }));
+            return {};
+        }
         if (status) {
             response.writeHead(status).end('<h1>Gateway Timeout</h1>');
             return {};
