@@ -48,6 +48,11 @@ enum edge_growth {
 enum edge_growth edge_grow(const struct edge_try *t, const struct edge_answer *a,
                            const struct edge_extension *last, bool same_prices,
                            struct edge_bound *b);
+/* A stream that holds its whole bound is read on after its client has left, and that client's next call
+ * may need the money. Returns true once, when a report or a count shows that the input needs less than is
+ * held. The cover of `b` then has the lower cost. The catalogue must still be that of the hold. */
+bool edge_grow_spares_input(const struct edge_try *t, const struct edge_answer *a,
+                            struct edge_bound *b);
 /* Returns whether edge_grow has anything to decide. */
 static inline bool edge_grow_applies(const struct edge_bound *b)
 {

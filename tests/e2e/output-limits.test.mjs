@@ -75,7 +75,7 @@ test('a non-streaming call that a proxy gives up pays for a limit of its own tha
 
 test('when no more calls can be read on, a client that leaves or provokes a guardrail pays for its optional part', async (t) => {
     const PLACES_OF_KEY = 500;
-    const { org, call, serve, arrival } = await orgWith('leaving', '9000');
+    const { org, call, arrival } = await orgWith('leaving', '9000');
     await org.ctl('guardrail', 'put', '--name', 'birds', '--words', 'block', '--word-list', 'heron');
     await org.ctl('guardrail', 'bind', '--name', 'birds', '--scope', 'org');
     let paid = 0;
@@ -101,8 +101,34 @@ test('when no more calls can be read on, a client that leaves or provokes a guar
     await Promise.all(results);
     await assertPaysWholeLimit();
 
-    await Promise.all([call('blocked', undefined, { ...STREAM, edge: 2 }), serve('blocked', { unfinished: `A heron.${' And so on.'.repeat(50)}` })]);
+    const blocked = call('blocked', undefined, { ...STREAM, edge: 2 });
+    (await arrival('blocked')).write(`A heron.${' And so on.'.repeat(50)}`);
+    await blocked;
     await assertPaysWholeLimit();
+});
+
+test('20 streams that go on without their clients hold only the input that a vendor has reported', async () => {
+    const [BYTES, INPUT, LIMIT] = [80_000, 20_000, 1000];
+    const { org, call, arrival } = await orgWith('read-on', '20');
+    const stop = new AbortController();
+    setMaxListeners(0, stop.signal);
+    const streams = await Promise.all([...Array(20).fill('vendor'), 'relayed'].map(async (model, i) => {
+        const result = assert.rejects(call(`call ${i}`, LIMIT, { model, stream: true, edge: 1 + i % 2, padding: BYTES, signal: stop.signal }));
+        const stream = await arrival(`call ${i}`);
+        stream.write('Well', { prompt_tokens: INPUT, completion_tokens: 1 });
+        return { ...stream, result };
+    }));
+    const [uncounted, reported] = [BYTES, INPUT].map((input) => input * PRICE.input + LIMIT * PRICE.output);
+    assert.ok((await org.show()).held_nanos > 21 * uncounted);
+    stop.abort();
+    await Promise.all(streams.map(({ result }) => result));
+    const held = await until('the holds to shrink', async () => {
+        const { held_nanos: now } = await org.show();
+        return now < 20 * reported + 1.1 * uncounted && now;
+    });
+    assert.ok(held > 20 * reported + uncounted, 'the first report of an unknown host frees nothing');
+    streams.forEach(({ end }) => end({ tokens: LIMIT - 1, input: INPUT }));
+    assert.equal((await org.quiet()).usage_nanos, 21 * (reported - PRICE.output));
 });
 
 test('each turn of a long conversation at two edges gets its whole limit', async () => {

@@ -17,18 +17,21 @@ const SECTIONS = `
 [route capped]\nprovider = gateway\nprice_model = big\nmax_output = 40000
 [provider stopping]\nbase_url = $URL\nbills_all = false
 [route stoppable]\nprovider = stopping\nprice_model = big
+[provider google]\nbase_url = $URL\nkind = gemini\ncount_input = no
+[route vendor]\nprovider = google\nprice_model = big
 [provider quota]\nbase_url = $URL\nkind = azure
 [route deployed]\nprovider = quota\nprice_model = big`;
 
 const event = (fields) => `data: ${JSON.stringify({ id: 'c', object: 'chat.completion.chunk', ...fields })}\n\n`;
 
-function answer(body, response, tokens) {
-    const usage = { prompt_tokens: 1, completion_tokens: tokens };
+const begin = (response) => response.headersSent ? response : response.writeHead(200, { 'content-type': 'text/event-stream' });
+
+function answer(body, response, tokens, input) {
+    const usage = { prompt_tokens: input, completion_tokens: tokens };
     if (!body.stream) {
         return { choices: [{ index: 0, message: { role: 'assistant', content: 'Done' }, finish_reason: 'stop' }], usage };
     }
-    response.writeHead(200, { 'content-type': 'text/event-stream' });
-    response.write(event({ choices: [{ index: 0, delta: { content: 'Done' }, finish_reason: 'stop' }] }));
+    begin(response).write(event({ choices: [{ index: 0, delta: { content: 'Done' }, finish_reason: 'stop' }] }));
     response.end(`${event({ choices: [], usage })}data: [DONE]\n\n`);
     return {};
 }
@@ -40,17 +43,14 @@ export async function startGated(t, settings) {
     const cluster = await startScripted(t, async (body, response) => {
         const { promise, resolve } = Promise.withResolvers();
         const limit = body.max_tokens ?? body.max_completion_tokens;
-        sent.set(body.messages[0].content.trim(), { limit, body, end: (how = {}) => resolve(how) });
-        const { tokens = ANSWER_TOKENS, status, unfinished } = await promise;
-        if (unfinished) {
-            response.writeHead(200, { 'content-type': 'text/event-stream' }).write(event({ choices: [{ index: 0, delta: { content: unfinished } }] }));
-            return {};
-        }
+        const write = (content, usage) => begin(response).write(event({ choices: [{ index: 0, delta: { content } }], usage }));
+        sent.set(body.messages[0].content.trim(), { limit, body, write, end: (how = {}) => resolve(how) });
+        const { tokens = ANSWER_TOKENS, input = 1, status } = await promise;
         if (status) {
             response.writeHead(status).end('<h1>Gateway Timeout</h1>');
             return {};
         }
-        return answer(body, response, tokens);
+        return answer(body, response, tokens, input);
     }, settings, ['--plain-http'], '', SECTIONS, clock.env);
     const priceOf = (input, output) => priced({ input_cost_per_token: input, output_cost_per_token: output, max_output_tokens: MODEL_OUTPUT });
     await importPrices(cluster, {
