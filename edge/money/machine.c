@@ -380,7 +380,8 @@ static enum edge_money_state on_tick(struct step *s)
     const struct edge_answer *a = s->facts->answer;
     if (has_read_enough(s, a))
         return act(s, EDGE_DO_stop, EDGE_IS_running);
-    if (s->facts->same_prices && edge_grow_spares_input(s->t, a, &m->bound))
+    const bool has_shrunk = m->bound.amount_nanos < m->held.first_nanos;
+    if (!has_shrunk && s->facts->same_prices && edge_grow_spares_input(s->t, a, &m->bound))
         drop_excess(s);
     if (!edge_grow_applies(&m->bound))
         return go_on(s);

@@ -347,6 +347,8 @@ static int read_cost(const struct reading *r, struct edge_provider *p)
         p->stopping = edge_stopping_of(p);
     else
         p->stopping = p->bills_all ? EDGE_MAY_GO_ON : EDGE_STOPS;
+    p->is_vendor = p->kind->counters != 0 &&
+                   (edge_kind_of_url(&p->url)->counters != 0 || base_url_is_loopback(&p->url));
     p->retry_unknown = v->retry_unknown.number;
     p->priority_tier = v->priority_tier.number;
     p->trust_zeros = v->trust_zeros.number;

@@ -65,6 +65,7 @@ struct edge_provider {
     bool caps_auto;      /* The key is not set: caps rename no call, and spare one with a low price. */
     bool retry_unknown;  /* a call that it may bill and has not answered goes to the next target */
     bool trust_zeros;    /* a report of no tokens is true: a cache in front answers for nothing */
+    bool is_vendor;      /* It has a kind with a counter, at such a vendor's host or on loopback. */
     enum edge_stopping stopping;         /* from the table, unless `bills_all` is set */
     enum edge_bound_member bound_member; /* max_output_field; AS_SENT: it is not set */
     bool priority_tier; /* bills its priority tier, also if a request does not name it */

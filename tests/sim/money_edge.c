@@ -66,6 +66,7 @@ void money_edge_open(void)
     edge.provider = (struct edge_provider){.kind = kind,
                                            .counters = kind->counters,
                                            .counts_text = kind->counters != 0,
+                                           .is_vendor = kind->counters != 0,
                                            .bills_all = world.vendor == VENDOR_BILLS_ALL};
     if (!world.is_trusted)
         edge.provider.stopping = EDGE_MAY_GO_ON;

@@ -454,6 +454,28 @@ static void F119_a_regional_host_of_openai_adds_its_surcharge(void **state)
     }
 }
 
+static void F119_a_remote_relay_is_no_vendor_whatever_its_kind(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *lines;
+        bool is_vendor;
+    } cases[] = {
+        {"base_url = https://api.anthropic.com/v1", true},
+        {"base_url = https://bedrock-mantle.us-east-1.api.aws/anthropic/v1", true},
+        {"base_url = http://127.0.0.1:9/v1\nkind = anthropic", true},
+        {"base_url = https://relay.example/v1\nkind = anthropic", false},
+        {"base_url = http://127.0.0.1:9/v1", false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        char section[256];
+        (void)snprintf(section, sizeof section, "[provider p]\n%s", cases[i].lines);
+        struct edge_config *c = load_with("", section);
+        assert_int_equal(c->targets.providers[0].is_vendor, cases[i].is_vendor);
+        edge_config_free(c);
+    }
+}
+
 static void auto_is_the_same_as_an_absent_key(void **state)
 {
     (void)state;
@@ -556,6 +578,7 @@ int main(void)
         cmocka_unit_test(F32_a_key_over_plain_http),
         cmocka_unit_test(F119_a_close_is_trusted_only_where_it_is_known_to_stop_the_provider),
         cmocka_unit_test(F119_a_regional_host_of_openai_adds_its_surcharge),
+        cmocka_unit_test(F119_a_remote_relay_is_no_vendor_whatever_its_kind),
         cmocka_unit_test(auto_is_the_same_as_an_absent_key),
         cmocka_unit_test(a_call_waits_by_default_and_a_chosen_wait_is_the_whole_wait),
         cmocka_unit_test(F84_text_is_counted_by_default_where_the_kind_has_a_counter),
