@@ -43,8 +43,8 @@ const agents = {
         folder: `opencode-linux-${process.arch}/bin`,
         more: '\nopencode run --auto --title test "make a file"',
         tool: `bash=${JSON.stringify({ command: COMMAND, description: 'make a file' })}`,
-        // `opencode run` prints the text, and not why it has ended. It takes digits such as 500 in an amount for a status.
-        habits: { refused: 6, whenStopped: /hold fast/ },
+        // It takes digits such as 500 in an amount for a status.
+        habits: { refused: 6, failsWhenStopped: true },
     },
 };
 
