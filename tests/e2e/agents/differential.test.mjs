@@ -67,9 +67,12 @@ function clientOf(t, name) {
     };
 }
 
-const comparison = !skip && await Comparison.start({ after });
+// The scenarios with little money are about holds that grow.
+const atGateway = !skip && await Comparison.start({ after });
+const atVendor = !skip && await Comparison.start({ after }, { stops: true });
 for (const [name, { signs }] of Object.entries(agents)) {
     for (const scenario of [...SCENARIOS, ...WITH_LITTLE_MONEY]) {
+        const comparison = scenario.budget ? atVendor : atGateway;
         test(`F83_${name}_and_${scenario.name}`, { skip }, (t) => comparison.compare(scenario, { [name]: clientOf(t, name) }));
     }
     if (signs) {

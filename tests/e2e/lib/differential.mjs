@@ -8,6 +8,7 @@ import { FastClock } from './fast-clock.mjs';
 import { ANSWER } from './scenarios.mjs';
 import { startProvider } from './scripted-apis.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY } from './set-up.mjs';
+import { sayThatMocksStop } from './stopping.mjs';
 
 /**
  * @typedef {object} Client
@@ -25,8 +26,11 @@ export class Comparison {
     #active = 0;
     #waiting = [];
 
-    /** failover: each model also has a target at a second provider, as in docs/providers/failover.md. */
-    static async start(t, { failover = false } = {}) {
+    /**
+     * failover: each model also has a target at a second provider, as in docs/providers/failover.md.
+     * stops: the edge knows that the providers stop, as it does at the vendors' own hosts.
+     */
+    static async start(t, { failover = false, stops = false } = {}) {
         const self = new Comparison();
         const { url } = await startProvider(t, (request) => self.#reply({ ...request, provider: 'first' }), count);
         const clock = new FastClock(t);
@@ -38,6 +42,9 @@ export class Comparison {
             const second = await startProvider(t, (request) => self.#reply({ ...request, provider: 'second' }), count);
             configure(`[provider azure]\nbase_url = ${second.url}/openai/v1\nkind = azure\n[target * azure]\npriority = 2`);
             configure(`[provider other]\nbase_url = ${second.url}/v1\ndialects = messages\n[target claude-* other]\npriority = 2`);
+        }
+        if (stops) {
+            sayThatMocksStop(machine.file('edge.conf'));
         }
         await machine.start('run').waitLine(/prices_loaded/);
         return Object.assign(self, { clock, machine, direct: { url, key: PROVIDER_KEY }, edge: { url: machine.stands.url, key: machine.key } });
