@@ -20,7 +20,7 @@
 #include "ledger/store/state_store.h"
 #include "proto/base/clock.h"
 #include "proto/message/lone.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "proto/text/printed.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Who may see and change the providers and prices of all orgs.
  *
- * A change needs the edit token (proto/providers_key.h). A session is never enough, because a stolen
+ * A change needs the edit token (proto/secret/providers_key.h). A session is never enough, because a stolen
  * cookie could otherwise send every prompt to the thief. The edge checks the token's HMAC itself,
  * because a captured node can confirm any credential. The ledger says whether it is revoked.
  */

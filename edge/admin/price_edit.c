@@ -11,7 +11,7 @@
 #include "edge/admin/edit_token.h"
 #include "edge/admin/price_preview.h"
 #include "edge/exchange/context.h"
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 #include "proto/prices/change.h"
 #include "proto/text/plain.h"
 

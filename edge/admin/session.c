@@ -7,7 +7,7 @@
 #include "proto/admin/person.h"
 #include "proto/base/str.h"
 #include "proto/base/url.h"
-#include "proto/foreign.h"
+#include "proto/secret/foreign.h"
 
 #include <stdio.h>
 #include <strings.h>

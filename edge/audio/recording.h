@@ -10,7 +10,7 @@
 #ifndef HOLDFAST_EDGE_AUDIO_RECORDING_H
 #define HOLDFAST_EDGE_AUDIO_RECORDING_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* A second of uncompressed WAV or of MP3 takes at least this many bytes. */
 enum { EDGE_AUDIO_SECOND = 1000 };

@@ -5,8 +5,8 @@
 
 #include "proto/base/loopback.h"
 #include "proto/client/recall.h"
-#include "proto/money.h"
-#include "proto/text.h"
+#include "proto/rules/money.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -96,7 +96,7 @@ struct edge_config {
     struct address_list trusted_proxies; /* whose X-Forwarded-For counts */
     struct edge_origins origins;
     bool read_client_ids; /* safety_identifier is the last source of the customer. */
-    bool foreign_keys; /* LiteLLM's keys are accepted (proto/foreign.h) */
+    bool foreign_keys; /* LiteLLM's keys are accepted (proto/secret/foreign.h) */
     struct vault foreign_secret;
     bool has_providers_key; /* The edge also serves the shared providers (edge/shared). */
     bool has_secret;        /* providers_key is set, even if no shared provider is served. */

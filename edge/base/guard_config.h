@@ -6,7 +6,7 @@
 
 #include "edge/scan/scan.h"
 #include "edge/target/provider.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 enum { EDGE_MODERATORS_MAX = 8, EDGE_PATTERNS_MAX = 256, EDGE_MODERATOR_TEXT = 4096 };
 

@@ -6,7 +6,7 @@
 #define HOLDFAST_EDGE_BASE_OTEL_CONFIG_H
 
 #include "edge/target/extras.h"
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 
 #define EDGE_OTEL_PATH "/v1/traces"
 

@@ -6,7 +6,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <pthread.h>
 #include <sodium.h>

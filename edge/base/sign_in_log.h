@@ -11,8 +11,8 @@
 #ifndef HOLDFAST_EDGE_BASE_SIGN_IN_LOG_H
 #define HOLDFAST_EDGE_BASE_SIGN_IN_LOG_H
 
-#include "proto/address.h"
 #include "proto/metrics/prometheus.h"
+#include "proto/secret/address.h"
 
 enum {
     /* One client may cause at most this many log lines a minute about one user account or

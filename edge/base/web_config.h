@@ -5,7 +5,7 @@
 #define HOLDFAST_EDGE_BASE_WEB_CONFIG_H
 
 #include "proto/base/conf.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 struct http_tls;
 

@@ -15,7 +15,7 @@
 #include "edge/batch/form.h"
 #include "edge/batch/lines.h"
 #include "edge/batch/split.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 enum { BATCH_BOUNDARY_BYTES = 33 };
 

@@ -11,7 +11,7 @@
 #define HOLDFAST_EDGE_BATCH_SPLIT_H
 
 #include "proto/base/buf.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum batch_cut {
     BATCH_CUT_ITEM,

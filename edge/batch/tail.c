@@ -2,7 +2,7 @@
 #include "edge/batch/tail.h"
 
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <sodium.h>
 #include <stdio.h>

@@ -16,7 +16,7 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-/* The ledger takes a standard price only where the class batch has none (proto/price.h). */
+/* The ledger takes a standard price only where the class batch has none (proto/rules/price.h). */
 static bool can_apply(const struct edge_price *price, const struct proto_point *p)
 {
     if (p->class != PROTO_CLASS_standard)

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_BILLING_MESSAGE_H
 #define HOLDFAST_EDGE_BILLING_MESSAGE_H
 
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <yyjson.h>
 

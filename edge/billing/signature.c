@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/billing/signature.h"
 
-#include "proto/text.h"
 #include "proto/text/plain.h"
+#include "proto/text/text.h"
 
 #include <sodium.h>
 

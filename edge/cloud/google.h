@@ -6,7 +6,7 @@
 #define HOLDFAST_EDGE_CLOUD_GOOGLE_H
 
 #include "edge/cloud/source.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #define CLOUD_GOOGLE_SCOPE "https://www.googleapis.com/auth/cloud-platform"
 

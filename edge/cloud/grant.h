@@ -7,7 +7,7 @@
 #define HOLDFAST_EDGE_CLOUD_GRANT_H
 
 #include "edge/cloud/source.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 enum { CLOUD_GRANT_BYTES = 32768 };
 

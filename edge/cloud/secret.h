@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_CLOUD_SECRET_H
 #define HOLDFAST_EDGE_CLOUD_SECRET_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <yyjson.h>
 

@@ -4,7 +4,7 @@
 #include "edge/cloud/sigv4.h"
 
 #include "edge/fetch/encode.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <ctype.h>
 #include <sodium.h>

@@ -8,7 +8,7 @@
 #include "edge/dialect/body.h"
 #include "edge/dialect/prefix.h"
 #include "proto/base/random.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <pthread.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/cost/cover.h"
 
-#include "proto/price.h"
+#include "proto/rules/price.h"
 
 /* ---- a call with rounds ---- */
 

@@ -5,7 +5,7 @@
 #include "edge/cost/profile_format.h"
 
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <errno.h>
 #include <sys/param.h>

@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_EDGE_COST_REDIRECT_H
 #define HOLDFAST_EDGE_COST_REDIRECT_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <pthread.h>
 

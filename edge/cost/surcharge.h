@@ -11,7 +11,7 @@
 #ifndef HOLDFAST_EDGE_COST_SURCHARGE_H
 #define HOLDFAST_EDGE_COST_SURCHARGE_H
 
-#include "proto/price.h"
+#include "proto/rules/price.h"
 
 #include <pthread.h>
 

@@ -10,7 +10,7 @@
 #define HOLDFAST_EDGE_COST_TURN_NOTE_H
 
 #include "proto/message/turns.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 struct edge_turn_keys {
     struct vault tags, names, contents;

@@ -7,7 +7,7 @@
 #include "proto/base/hosts.h"
 #include "proto/base/str.h"
 #include "proto/base/url.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/courier/gather.h"
 
-#include "proto/alert.h"
 #include "proto/base/clock.h"
+#include "proto/rules/alert.h"
 
 enum { QUIET_MS = 60000 }; /* between the first alert of a budget and the next message about it */
 #define OLD_US (INT64_C(600) * 1000000)

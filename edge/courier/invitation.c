@@ -3,7 +3,7 @@
  */
 #include "edge/courier/invitation.h"
 
-#include "proto/role.h"
+#include "proto/message/role.h"
 
 #include <stdio.h>
 

@@ -7,7 +7,7 @@
 
 #include "edge/courier/config.h"
 #include "edge/courier/letter.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 /* Writes the email for the invitation `r` into *l. l->link contains a secret, so wipe it after
  * use. */

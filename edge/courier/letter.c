@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/courier/letter.h"
 
-#include "proto/alert.h"
 #include "proto/base/format.h"
-#include "proto/budget.h"
-#include "proto/health.h"
 #include "proto/message/attention.h"
 #include "proto/message/billing.h"
-#include "proto/money.h"
-#include "proto/role.h"
+#include "proto/message/role.h"
+#include "proto/rules/alert.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/money.h"
+#include "proto/status/health.h"
 #include "proto/text/printed.h"
 
 #include <ctype.h>

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_EDGE_COURIER_LETTER_H
 #define HOLDFAST_EDGE_COURIER_LETTER_H
 
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 enum {
     LETTER_NAME = 272, /* of somebody, or an address, with a word before it */

@@ -6,7 +6,7 @@
 #define HOLDFAST_EDGE_COURIER_OUTAGES_H
 
 #include "proto/client/client.h"
-#include "proto/health.h"
+#include "proto/status/health.h"
 
 struct outage {
     char provider[PROTO_NAME_MAX + 1], cause[PROTO_NAME_MAX];

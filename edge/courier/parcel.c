@@ -4,9 +4,9 @@
 #include "edge/courier/format.h"
 #include "edge/courier/invitation.h"
 #include "edge/courier/notice.h"
-#include "proto/alert_share.h"
 #include "proto/base/clock.h"
-#include "proto/budget.h"
+#include "proto/rules/alert_share.h"
+#include "proto/rules/budget.h"
 
 #include <errno.h>
 #include <stdio.h>

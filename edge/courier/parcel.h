@@ -8,7 +8,7 @@
 #include "edge/courier/reading.h"
 #include "edge/courier/smtp.h"
 #include "edge/fetch/fetch.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 enum { PARCEL_ITEMS_MAX = 1000, PARCEL_URL = VAULT_TEXT_MAX + 1 };
 
@@ -41,7 +41,7 @@ struct parcel {
     struct proto_uuid org;
     uint32_t channel, owner, invite; /* all but one are 0 */
     bool is_mail, is_notice;         /* is_notice: it tells the user `owner` of a stop */
-    unsigned share;                  /* of all its items (proto/alert_share.h) */
+    unsigned share;                  /* of all its items (proto/rules/alert_share.h) */
     uint64_t turn;                   /* see turns.h */
     enum parcel_state state;
     unsigned n, room;

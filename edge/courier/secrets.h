@@ -8,7 +8,7 @@
 #define HOLDFAST_EDGE_COURIER_SECRETS_H
 
 #include "proto/base/typed.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 enum { COURIER_SECRET_FILE_MAX = 4096 };
 

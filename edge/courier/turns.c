@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/courier/turns.h"
 
-#include "proto/alert_share.h"
+#include "proto/rules/alert_share.h"
 
 #include <sys/param.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Decides in which order the courier's parcels are sent, so that a flood delays only itself. A *flow*
- * is the parcels of one org and one share (proto/alert_share.h), for mail or for HTTP.
+ * is the parcels of one org and one share (proto/rules/alert_share.h), for mail or for HTTP.
  *
  * - Flows take turns, however many parcels each one has. An important flow gets more turns, and its
  *   first parcel goes before all others.

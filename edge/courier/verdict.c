@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/courier/verdict.h"
 
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <ctype.h>
 #include <stdio.h>

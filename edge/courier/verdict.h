@@ -8,7 +8,7 @@
 #define HOLDFAST_EDGE_COURIER_VERDICT_H
 
 #include "edge/fetch/mail.h"
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 enum { VERDICT_REPORT = FETCH_MAIL_WORDS + 64 };
 

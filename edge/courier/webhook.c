@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/courier/format.h"
 
-#include "proto/alert.h"
 #include "proto/base/str.h"
-#include "proto/budget.h"
 #include "proto/message/attention.h"
+#include "proto/rules/alert.h"
+#include "proto/rules/budget.h"
+#include "proto/secret/vault.h"
 #include "proto/text/printed.h"
-#include "proto/vault.h"
 
 #include <sodium.h>
 #include <stdio.h>

@@ -3,14 +3,14 @@
  * organisation and the operator can each have an allow-list of models. Normally the ledger checks
  * these lists when it holds money for a call. The edge uses this file when it must check a model
  * itself, for example to list the models for a client. The edge and the ledger follow the same
- * rules (proto/access.h). This code does no I/O.
+ * rules (proto/rules/access.h). This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_ALLOWED_H
 #define HOLDFAST_EDGE_DIALECT_ALLOWED_H
 
 #include "edge/dialect/error.h"
-#include "proto/openrouter_row.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
+#include "proto/models/openrouter_row.h"
 
 /* Returns 0 if the API key `who` may use the model. An allow-list permits the model if it contains
  * `model` or `price`. If a list contains neither, the result is a PROTO_LIST_ value that tells

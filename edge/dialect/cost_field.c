@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/cost_field.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #include <stdio.h>
 

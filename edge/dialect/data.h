@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_DIALECT_DATA_H
 #define HOLDFAST_EDGE_DIALECT_DATA_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum { EDGE_DATA_HEAD_MAX = 256 << 10 }; /* bytes that can be looked at */
 

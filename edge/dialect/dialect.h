@@ -31,7 +31,7 @@ struct edge_other {
     int64_t size;
 };
 
-/* What OpenRouter's field `provider` asks for: hosts.h. Prices are as in proto/price.h. */
+/* What OpenRouter's field `provider` asks for: hosts.h. Prices are as in proto/rules/price.h. */
 struct edge_host_choice {
     bool given, needs_caps;
     int64_t max_input, max_output; /* The client's caps on the prices; -1: none. */

@@ -10,7 +10,7 @@
 #include "proto/client/client.h"
 #include "proto/message/billing.h"
 #include "proto/message/cause.h"
-#include "proto/result.h"
+#include "proto/message/result.h"
 
 enum {
     EDGE_ERROR_MESSAGE = 640, /* with the NUL; a longer message is cut */

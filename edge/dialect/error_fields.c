@@ -3,8 +3,8 @@
  */
 #include "edge/dialect/error.h"
 
-#include "proto/budget.h"
 #include "proto/message/private_budget.h"
+#include "proto/rules/budget.h"
 #include "proto/text/printed.h"
 
 #include <inttypes.h>

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_DIALECT_FIND_H
 #define HOLDFAST_EDGE_DIALECT_FIND_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <stdbool.h>
 #include <stddef.h>

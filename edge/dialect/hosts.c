@@ -2,7 +2,7 @@
 #include "edge/dialect/hosts.h"
 
 #include "edge/dialect/body.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/text/each.h"
 
 #include <sys/param.h>

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_DIALECT_IMAGE_H
 #define HOLDFAST_EDGE_DIALECT_IMAGE_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum {
     EDGE_IMAGE_TOKENS_LEAST = 1200,

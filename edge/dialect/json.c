@@ -4,7 +4,7 @@
 #include "edge/dialect/block.h"
 #include "edge/dialect/lift.h"
 #include "edge/dialect/unescape.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/text/each.h"
 
 #include <ctype.h>

@@ -8,7 +8,7 @@
 #define HOLDFAST_EDGE_DIALECT_JSON_H
 
 #include "proto/base/buf.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <yyjson.h>
 

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_DIALECT_JSON_END_H
 #define HOLDFAST_EDGE_DIALECT_JSON_END_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* Zero-initialise this struct. */
 struct edge_json_end {

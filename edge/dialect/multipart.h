@@ -11,7 +11,7 @@
 #ifndef HOLDFAST_EDGE_DIALECT_MULTIPART_H
 #define HOLDFAST_EDGE_DIALECT_MULTIPART_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum {
     EDGE_BOUNDARY_MAX = 70,    /* A boundary has at most this many bytes (RFC 2046). */

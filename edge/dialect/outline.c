@@ -5,7 +5,7 @@
 #include "edge/dialect/outline.h"
 
 #include "proto/base/random.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <ctype.h>
 #include <stdio.h>

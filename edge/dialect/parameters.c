@@ -3,7 +3,7 @@
  * a chat. A request of another API gets those that the API has, under its own names.
  */
 #include "edge/dialect/dialect.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/text/each.h"
 
 #include <stdlib.h>

@@ -4,9 +4,9 @@
  */
 #include "edge/dialect/error.h"
 
-#include "proto/budget.h"
 #include "proto/message/private_budget.h"
 #include "proto/message/tentative.h"
+#include "proto/rules/budget.h"
 #include "proto/text/printed.h"
 
 #include <ctype.h>

@@ -4,7 +4,7 @@
  */
 #include "edge/dialect/openai.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 enum {
     /* A second of sound has about 21 tokens. So a byte of text may take a fifth of a second. */

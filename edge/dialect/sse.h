@@ -11,7 +11,7 @@
 #define HOLDFAST_EDGE_DIALECT_SSE_H
 
 #include "proto/base/buf.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <stdbool.h>
 

@@ -9,7 +9,7 @@
 
 #include "edge/dialect/form.h"
 #include "edge/dialect/openai.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/text/each.h"
 
 #include <stdio.h>

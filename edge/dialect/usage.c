@@ -9,7 +9,7 @@
 #include "edge/dialect/usage.h"
 
 #include "edge/dialect/json.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/text/each.h"
 
 #include <ctype.h>

@@ -7,8 +7,8 @@
 #define HOLDFAST_EDGE_DIALECT_USAGE_H
 
 #include "edge/dialect/uncounted.h"
-#include "proto/command.h"
-#include "proto/price.h"
+#include "proto/message/command.h"
+#include "proto/rules/price.h"
 
 #include <yyjson.h>
 

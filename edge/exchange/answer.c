@@ -13,7 +13,7 @@
 #include "edge/exchange/report.h"
 #include "edge/exchange/retry.h"
 #include "proto/http/response.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #include <stdio.h>
 

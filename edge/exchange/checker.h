@@ -12,7 +12,7 @@
 #define HOLDFAST_EDGE_EXCHANGE_CHECKER_H
 
 #include "edge/scan/scan.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <sys/queue.h>
 #include <uv.h>

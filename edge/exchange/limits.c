@@ -6,7 +6,7 @@
 
 #include "edge/exchange/exchange_state.h"
 #include "edge/money/tokens.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 enum {
     WHOLE_S = 61,              /* after its last call a limit is whole again */

@@ -7,7 +7,7 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_PACE_H
 #define HOLDFAST_EDGE_EXCHANGE_PACE_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum { EDGE_PACE_ORGS = 1024, EDGE_PACE_AHEAD_MS = 4000 };
 

@@ -31,9 +31,9 @@
 #include "proto/base/log.h"
 #include "proto/base/shell.h"
 #include "proto/base/web_page.h"
-#include "proto/health.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
+#include "proto/status/health.h"
 
 #include <stdio.h>
 #include <sys/param.h>

@@ -16,8 +16,8 @@
 #include "edge/money/tokens.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-#include "proto/bounds.h"
 #include "proto/http/request.h"
+#include "proto/message/bounds.h"
 #include "proto/message/tentative.h"
 
 static bool is_tentative(const struct edge_exchange *x, const struct proto_result *r)

@@ -10,7 +10,7 @@
 #include "edge/exchange/report.h"
 #include "proto/base/log.h"
 #include "proto/message/release_reason.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #include <sys/param.h>
 

@@ -32,10 +32,10 @@
 #include "edge/exchange/stored_size.h"
 #include "edge/exchange/stored_tag.h"
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
 #include "proto/http/request.h"
 #include "proto/text/each.h"
 #include "proto/text/printed.h"
+#include "proto/wire/hash.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #include "edge/exchange/stored_context.h"
 
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <sys/param.h>
 

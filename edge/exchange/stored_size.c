@@ -4,8 +4,8 @@
 #include "edge/dialect/interactions.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/stored_tag.h"
-#include "proto/hash.h"
 #include "proto/text/each.h"
+#include "proto/wire/hash.h"
 
 #include <sys/param.h>
 

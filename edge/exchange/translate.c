@@ -15,8 +15,8 @@
 #include "edge/translate/file_parts.h"
 #include "edge/translate/to_chat.h"
 #include "proto/base/clock.h"
-#include "proto/hash.h"
 #include "proto/http/request.h"
+#include "proto/wire/hash.h"
 
 #include <stdio.h>
 #include <stdlib.h>

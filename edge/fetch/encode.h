@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_EDGE_FETCH_ENCODE_H
 #define HOLDFAST_EDGE_FETCH_ENCODE_H
 
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 /* These characters never need percent-encoding (RFC 3986, section 2.3). */
 #define FETCH_UNRESERVED "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~"

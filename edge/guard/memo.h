@@ -37,7 +37,7 @@
 #define HOLDFAST_EDGE_GUARD_MEMO_H
 
 #include "edge/scan/scan.h"
-#include "proto/guardrail.h"
+#include "proto/rules/guardrail.h"
 
 #include <openssl/types.h>
 

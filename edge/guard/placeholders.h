@@ -12,7 +12,7 @@
 #define HOLDFAST_EDGE_GUARD_PLACEHOLDERS_H
 
 #include "edge/scan/scan.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum {
     EDGE_PLACEHOLDERS_MAX = 65536,

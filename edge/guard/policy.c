@@ -2,7 +2,7 @@
 #include "edge/guard/policy.h"
 
 #include "edge/dialect/json.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <stdlib.h>
 

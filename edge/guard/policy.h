@@ -8,7 +8,7 @@
 
 #include "edge/base/guard_config.h"
 #include "proto/http/memory.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 /* The policies of one worker share their compiled word lists here. They count in its budget. */
 struct edge_policies {

@@ -14,7 +14,7 @@
 #define HOLDFAST_EDGE_GUARD_RECALL_H
 
 #include "edge/guard/passages.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 enum {
     EDGE_RECALL_TEXTS = 65536,

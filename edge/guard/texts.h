@@ -7,7 +7,7 @@
 #define HOLDFAST_EDGE_GUARD_TEXTS_H
 
 #include "edge/dialect/json.h"
-#include "proto/guardrail.h"
+#include "proto/rules/guardrail.h"
 
 enum edge_text_trait {
     EDGE_TEXT_MODELS = 1 << 0,     /* the model wrote it */

@@ -3,8 +3,8 @@
 
 #include "proto/base/broker.h"
 #include "proto/base/hand_over.h"
-#include "proto/hash.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
+#include "proto/wire/hash.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

@@ -22,7 +22,7 @@
 #include "edge/money/bound.h"
 #include "edge/settle/settlement.h"
 #include "edge/stage/stage.h"
-#include "proto/tokens.h"
+#include "proto/rules/tokens.h"
 
 enum { EDGE_HOLD_MARGIN_MS = 60000 }; /* A hold outlives its work's timeout by this time. */
 
@@ -61,7 +61,7 @@ struct edge_reserve_terms {
     /* This is set if at least one amount to hold is based on a provisional price. Such a price is
      * derived from a similar model, because the catalogue lacks the model itself. */
     bool provisional;
-    bool leased; /* The caller will renew the call's lease if it gets one (proto/lease.h). */
+    bool leased; /* The caller will renew the call's lease if it gets one (proto/rules/lease.h). */
     /* models[0] is the model that the client has asked for. The other entries are cheaper models,
      * to which a budget may switch the call. */
     unsigned n_models;
@@ -70,7 +70,7 @@ struct edge_reserve_terms {
         const struct edge_bound *bound;
         const struct edge_provider *provider;
     } models[PROTO_MAX_candidate];
-    /* These are the fields of the same names in the command (proto/command.h). */
+    /* These are the fields of the same names in the command (proto/message/command.h). */
     struct proto_str others;
     int64_t others_amount;
     uint8_t alone;

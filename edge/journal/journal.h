@@ -26,7 +26,7 @@
 #define HOLDFAST_EDGE_JOURNAL_JOURNAL_H
 
 #include "proto/base/conf.h"
-#include "proto/command.h"
+#include "proto/message/command.h"
 
 /* Of one worker: 10,000 connections, and settlements that wait for the ledger. 4 MB. */
 enum { EDGE_JOURNAL_NOTES = 16384 };

@@ -14,7 +14,7 @@
 #define HOLDFAST_EDGE_JOURNAL_LEFTOVER_H
 
 #include "proto/base/conf.h"
-#include "proto/command.h"
+#include "proto/message/command.h"
 
 struct edge_leftover {
     struct edge_leftover *next;

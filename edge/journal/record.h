@@ -11,7 +11,7 @@
 #ifndef HOLDFAST_EDGE_JOURNAL_RECORD_H
 #define HOLDFAST_EDGE_JOURNAL_RECORD_H
 
-#include "proto/command.h"
+#include "proto/message/command.h"
 
 enum {
     JOURNAL_FORMAT = 1, /* another layout, or another meaning of a field, is another number */

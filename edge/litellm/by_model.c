@@ -6,7 +6,7 @@
  */
 #include "edge/exchange/context.h"
 #include "edge/litellm/job.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 /* The import gives its budgets the same label, so a request can change those, too. */
 #define LABEL "LiteLLM"

@@ -3,7 +3,7 @@
  */
 #include "edge/litellm/job.h"
 
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 #include <stdlib.h>
 

@@ -3,7 +3,7 @@
  */
 #include "edge/litellm/job.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 static bool next_row(const struct ledger_answer *a, struct base_buf *copy,
                      struct proto_note_row *row)

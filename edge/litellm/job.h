@@ -24,7 +24,7 @@
 
 #include "edge/admin/call.h"
 #include "edge/litellm/subject.h"
-#include "proto/foreign.h"
+#include "proto/secret/foreign.h"
 
 /* A response without pagination has at most this many rows. An update of a budget template changes
  * at most this many keys and customers. */

@@ -5,7 +5,7 @@
 
 #include "proto/admin/binding.h"
 #include "proto/admin/json.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 static void on_budgets(struct admin_call *c, const struct ledger_answer *a)
 {

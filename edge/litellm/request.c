@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/litellm/request.h"
 
-#include "proto/bounds.h"
-#include "proto/budget.h"
-#include "proto/foreign.h"
-#include "proto/money.h"
+#include "proto/message/bounds.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/money.h"
+#include "proto/secret/foreign.h"
 
 #include <sodium.h>
 #include <stdarg.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/litellm/subject.h"
 
-#include "proto/budget.h"
-#include "proto/money.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/money.h"
 #include "proto/text/printed.h"
 
 #include <stdio.h>

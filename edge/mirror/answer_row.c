@@ -4,7 +4,7 @@
 #include "edge/mirror/own_price.h"
 #include "edge/mirror/prices_int.h"
 #include "proto/base/str.h"
-#include "proto/family.h"
+#include "proto/models/family.h"
 
 #include <stdio.h>
 

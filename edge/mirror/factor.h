@@ -7,7 +7,7 @@
 
 #include "edge/mirror/prices.h"
 
-/* Returns the factor as in proto/price.h, or 0 for none. `model` is the client's name for the model,
+/* Returns the factor as in proto/rules/price.h, or 0 for none. `model` is the client's name for the model,
  * and `row` names the row that prices it. */
 uint32_t edge_route_factor(const struct edge_prices *prices, const struct edge_route *route,
                            const char *model, const char *row);

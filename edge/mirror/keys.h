@@ -9,7 +9,7 @@
 #define HOLDFAST_EDGE_MIRROR_KEYS_H
 
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <stdbool.h>
 

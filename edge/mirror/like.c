@@ -4,7 +4,7 @@
 #include "edge/mirror/like.h"
 
 #include "proto/base/str.h"
-#include "proto/family.h"
+#include "proto/models/family.h"
 
 #include <stdio.h>
 

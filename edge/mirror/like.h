@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * For a model that is missing from the price catalogue, finds the newest model of the same family
  * that has a price. A family is a set of model names that differ only in version and date
- * (proto/family.h).
+ * (proto/models/family.h).
  *
  * The edge may charge for the missing model at a provisional price, derived from the price of the
  * model that was found. If the edge refuses the call instead, it uses the model that was found for

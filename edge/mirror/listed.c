@@ -3,7 +3,7 @@
 
 #include "edge/target/request.h"
 #include "proto/base/log.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <stdlib.h>
 #include <yyjson.h>

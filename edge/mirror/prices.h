@@ -11,7 +11,7 @@
 
 #include "edge/base/config.h"
 #include "proto/client/client.h"
-#include "proto/price.h"
+#include "proto/rules/price.h"
 
 #include <sys/queue.h>
 #include <uv.h>

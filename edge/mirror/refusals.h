@@ -12,8 +12,8 @@
 #ifndef HOLDFAST_EDGE_MIRROR_REFUSALS_H
 #define HOLDFAST_EDGE_MIRROR_REFUSALS_H
 
-#include "proto/result.h"
-#include "proto/tokens.h"
+#include "proto/message/result.h"
+#include "proto/rules/tokens.h"
 
 enum { EDGE_REFUSALS_MAX = 256, EDGE_REFUSAL_MS = 1000 };
 

@@ -2,7 +2,7 @@
 #include "edge/mirror/served.h"
 
 #include "proto/base/str.h"
-#include "proto/family.h"
+#include "proto/models/family.h"
 #include "proto/provider/own_server.h"
 
 #include <stdlib.h>

@@ -10,7 +10,7 @@
 #include "edge/money/hold.h"
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <sys/param.h>
 

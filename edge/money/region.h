@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_MONEY_REGION_H
 #define HOLDFAST_EDGE_MONEY_REGION_H
 
-#include "proto/region.h"
+#include "proto/rules/region.h"
 
 /* Returns whether an entry of the price catalogue already includes the region's surcharge. `row` is
  * the entry's name. The result is true for the names MODEL@REGION and MODEL@OPTION+REGION. */

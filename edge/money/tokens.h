@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The tokens that a try claims of the limits on tokens a minute (F23, proto/tokens.h).
+ * The tokens that a try claims of the limits on tokens a minute (F23, proto/rules/tokens.h).
  */
 #ifndef HOLDFAST_EDGE_MONEY_TOKENS_H
 #define HOLDFAST_EDGE_MONEY_TOKENS_H
 
 #include "edge/money/try.h"
-#include "proto/tokens.h"
+#include "proto/rules/tokens.h"
 
 /* Returns the input and output that the call is likely to need. The ledger corrects that figure
  * when the call has ended. */

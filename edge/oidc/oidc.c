@@ -3,8 +3,8 @@
 
 #include "edge/fetch/encode.h"
 #include "edge/target/connection.h"
-#include "proto/hash.h"
 #include "proto/text/each.h"
+#include "proto/wire/hash.h"
 
 #include <sodium.h>
 #include <stdlib.h>

@@ -9,7 +9,7 @@
 #ifndef HOLDFAST_EDGE_OIDC_OIDC_H
 #define HOLDFAST_EDGE_OIDC_OIDC_H
 
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <yyjson.h>
 

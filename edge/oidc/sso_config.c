@@ -4,7 +4,7 @@
 #include "edge/service/section.h"
 #include "edge/target/provider.h"
 #include "proto/base/typed.h"
-#include "proto/role.h"
+#include "proto/message/role.h"
 #include "proto/text/plain.h"
 
 #include <errno.h>

@@ -2,9 +2,9 @@
 #include "edge/oidc/sso_rules.h"
 
 #include "edge/oidc/oidc.h"
-#include "proto/address.h"
 #include "proto/base/typed.h"
-#include "proto/role.h"
+#include "proto/message/role.h"
+#include "proto/secret/address.h"
 #include "proto/text/each.h"
 #include "proto/text/plain.h"
 #include "proto/text/str.h"

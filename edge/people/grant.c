@@ -9,8 +9,8 @@
 #include "edge/people/grant.h"
 
 #include "proto/base/bytes.h"
-#include "proto/text.h"
 #include "proto/text/str.h"
+#include "proto/text/text.h"
 
 #include <ctype.h>
 #include <sodium.h>

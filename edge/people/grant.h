@@ -14,7 +14,7 @@
 #ifndef HOLDFAST_EDGE_PEOPLE_GRANT_H
 #define HOLDFAST_EDGE_PEOPLE_GRANT_H
 
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 enum {
     GRANT_LIFE_S = 600,

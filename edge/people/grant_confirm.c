@@ -8,8 +8,8 @@
 #include "edge/people/grant.h"
 #include "edge/people/service.h"
 #include "proto/base/clock.h"
-#include "proto/bounds.h"
-#include "proto/sign_in_key.h"
+#include "proto/message/bounds.h"
+#include "proto/secret/sign_in_key.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -9,7 +9,7 @@
 #ifndef HOLDFAST_EDGE_PEOPLE_PROVER_H
 #define HOLDFAST_EDGE_PEOPLE_PROVER_H
 
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 #include <sys/queue.h>
 #include <uv.h>

@@ -9,7 +9,7 @@
 #include "edge/people/prover.h"
 #include "edge/people/throttle.h"
 #include "edge/service/service.h"
-#include "proto/address.h"
+#include "proto/secret/address.h"
 
 #define PEOPLE_EVENTS(X)                                                                           \
     X(password_taken) X(password_refused) X(limited) X(busy) X(mail_sent) X(mail_lost)

@@ -3,7 +3,7 @@
 
 #include "edge/fetch/encode.h"
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <sodium.h>
 

@@ -7,7 +7,7 @@
 #define HOLDFAST_EDGE_PEOPLE_SSO_FLOW_H
 
 #include "edge/oidc/sso_config.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 enum { SSO_FLOW_S = 600, SSO_FLOW_TEXT = 208 };
 

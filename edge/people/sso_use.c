@@ -3,7 +3,7 @@
  */
 #include "edge/people/sso_use.h"
 
-#include "proto/address.h"
+#include "proto/secret/address.h"
 
 /* ---- refusals ---- */
 

@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_EDGE_PEOPLE_THROTTLE_H
 #define HOLDFAST_EDGE_PEOPLE_THROTTLE_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum { PEOPLE_THROTTLE_SENDERS = 16384 };
 

@@ -7,7 +7,7 @@
 #ifndef HOLDFAST_EDGE_PEOPLE_TICKET_H
 #define HOLDFAST_EDGE_PEOPLE_TICKET_H
 
-#include "proto/address.h"
+#include "proto/secret/address.h"
 
 enum { PEOPLE_TICKET_TEXT = 448 }; /* An encoded ticket and its NUL fit into this many bytes. */
 

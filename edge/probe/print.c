@@ -2,7 +2,7 @@
 #include "edge/probe/print.h"
 
 #include "proto/base/format.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <stdio.h>
 #include <string.h>

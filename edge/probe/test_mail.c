@@ -2,8 +2,8 @@
 #include "edge/probe/test_mail.h"
 
 #include "edge/fetch/outbound.h"
-#include "proto/address.h"
 #include "proto/base/clock.h"
+#include "proto/secret/address.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -8,8 +8,8 @@
 #include "edge/target/request.h"
 #include "proto/base/clock.h"
 #include "proto/base/web_page.h"
-#include "proto/health.h"
 #include "proto/provider/preset.h"
+#include "proto/status/health.h"
 #include "proto/text/printed.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/providers/secrets.h"
 
-#include "proto/providers_key.h"
+#include "proto/secret/providers_key.h"
 
 #include <stdio.h>
 #include <strings.h>

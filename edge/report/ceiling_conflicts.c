@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/report/ceiling_conflicts.h"
 
-#include "proto/price.h"
+#include "proto/rules/price.h"
 #include "proto/text/printed.h"
 
 #include <stdio.h>

@@ -6,7 +6,7 @@
  */
 #include "edge/report/missed_nodes.h"
 
-#include "proto/client/survey_risks.h"
+#include "proto/status/survey_risks.h"
 #include "proto/text/printed.h"
 
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_EDGE_REPORT_MISSED_NODES_H
 #define HOLDFAST_EDGE_REPORT_MISSED_NODES_H
 
-#include "proto/client/survey.h"
+#include "proto/status/survey.h"
 
 /* A node is missed after so many surveys in a row. A node that starts or stops looks the same in one. */
 enum { EDGE_MISSED_SURVEYS = 3 };

@@ -5,8 +5,8 @@
 #define HOLDFAST_EDGE_REPORT_SIGHTINGS_H
 
 #include "edge/base/config.h"
-#include "proto/client/survey.h"
 #include "proto/message/lone.h"
+#include "proto/status/survey.h"
 
 /* It begins all zero. */
 struct edge_sightings {

@@ -4,7 +4,7 @@
 #include "edge/scim/scim.h"
 
 #include "edge/scim/request.h"
-#include "proto/row.h"
+#include "proto/message/row.h"
 
 static const char no_token[] =
     "send 'Authorization: Bearer sc-hf-...': a SCIM token that is neither "

@@ -3,7 +3,7 @@
  */
 #include "edge/scim/user.h"
 
-#include "proto/address.h"
+#include "proto/secret/address.h"
 #include "proto/text/plain.h"
 #include "proto/text/printed.h"
 #include "proto/text/str.h"

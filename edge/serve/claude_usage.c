@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/serve/claude_usage.h"
 
-#include "proto/budget.h"
 #include "proto/message/budget_state.h"
+#include "proto/rules/budget.h"
 #include "proto/text/printed.h"
 
 enum { CENT_NANOS = 10000000 };

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_SERVE_CLAUDE_USAGE_H
 #define HOLDFAST_EDGE_SERVE_CLAUDE_USAGE_H
 
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 #include <yyjson.h>
 

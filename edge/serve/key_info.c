@@ -11,8 +11,8 @@
 #include "edge/stage/stage.h"
 #include "proto/admin/binding.h"
 #include "proto/base/clock.h"
-#include "proto/budget.h"
 #include "proto/http/response.h"
+#include "proto/rules/budget.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

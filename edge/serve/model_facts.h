@@ -5,7 +5,7 @@
 #define HOLDFAST_EDGE_SERVE_MODEL_FACTS_H
 
 #include "edge/mirror/prices.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 enum { EDGE_MODEL_BYTES = 4 * 6 * PROTO_NAME_MAX + 1024 }; /* of one entry */
 

@@ -2,7 +2,7 @@
 #include "edge/serve/model_order.h"
 
 #include "proto/base/str.h"
-#include "proto/family.h"
+#include "proto/models/family.h"
 
 #include <stdlib.h>
 

@@ -14,10 +14,10 @@
 #include "proto/base/str.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
-#include "proto/openrouter_row.h"
+#include "proto/message/query.h"
+#include "proto/models/openrouter_row.h"
 #include "proto/prices/choice.h"
 #include "proto/provider/preset.h"
-#include "proto/query.h"
 
 #include <stdlib.h>
 

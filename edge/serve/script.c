@@ -3,7 +3,7 @@
 
 #include "proto/base/check.h"
 #include "proto/http/response.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #include "edge/service/section.h"
 #include "proto/base/log.h"
 #include "proto/base/typed.h"
-#include "proto/key.h"
+#include "proto/secret/key.h"
 
 #include <pthread.h>
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #define HOLDFAST_EDGE_SERVICE_TOKEN_H
 
 #include "proto/base/conf.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 enum { EDGE_TOKEN_FILE_MAX = 4096 }; /* A token file with more bytes is refused. */
 

@@ -2,9 +2,9 @@
 #include "edge/settle/settlement.h"
 
 #include "proto/base/log.h"
-#include "proto/query.h"
-#include "proto/row.h"
-#include "proto/text.h"
+#include "proto/message/query.h"
+#include "proto/message/row.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -19,8 +19,8 @@
 
 #include "edge/journal/journal.h"
 #include "proto/client/client.h"
-#include "proto/command.h"
-#include "proto/result.h"
+#include "proto/message/command.h"
+#include "proto/message/result.h"
 
 #include <uv.h>
 

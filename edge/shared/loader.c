@@ -3,7 +3,7 @@
 
 #include "edge/shared/document.h"
 #include "proto/base/log.h"
-#include "proto/providers_key.h"
+#include "proto/secret/providers_key.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -6,8 +6,8 @@
 
 #include "proto/base/bytes.h"
 #include "proto/base/random.h"
-#include "proto/hash.h"
 #include "proto/text/each.h"
+#include "proto/wire/hash.h"
 
 /* False: the text is empty. */
 static bool add(struct proto_sha256 *h, struct proto_str text)

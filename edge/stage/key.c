@@ -4,10 +4,10 @@
 #include "edge/base/config.h"
 #include "edge/dialect/path.h"
 #include "proto/base/bytes.h"
-#include "proto/child_key.h"
-#include "proto/foreign.h"
 #include "proto/http/request.h"
-#include "proto/key.h"
+#include "proto/secret/child_key.h"
+#include "proto/secret/foreign.h"
+#include "proto/secret/key.h"
 #include "proto/text/printed.h"
 
 #include <sodium.h>
@@ -32,7 +32,7 @@ static bool takes_foreign_keys(const struct edge_request *r)
     return r->config != NULL && r->config->foreign_keys;
 }
 
-/* A child key has its root's public part (proto/child_key.h). That is mixed into all bits, because
+/* A child key has its root's public part (proto/secret/child_key.h). That is mixed into all bits, because
  * tables take their places from the number. The file of profiles stores such numbers, so this
  * function must not change. */
 static uint64_t caller_of(const char public_part[PROTO_KEY_PUBLIC_LEN])

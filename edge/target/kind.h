@@ -11,7 +11,7 @@
 #define HOLDFAST_EDGE_TARGET_KIND_H
 
 #include "proto/base/url.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 /* Says which field of a chat request carries the limit on output tokens. */
 enum edge_bound_member {

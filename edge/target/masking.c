@@ -7,7 +7,7 @@
  */
 #include "edge/target/masking.h"
 
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <ctype.h>
 #include <stdint.h>

@@ -7,8 +7,8 @@
 #define HOLDFAST_EDGE_TARGET_OUTCOMES_H
 
 #include "edge/target/provider.h"
-#include "proto/health.h"
 #include "proto/message/tries.h"
+#include "proto/status/health.h"
 
 #include <stdatomic.h>
 

@@ -7,7 +7,7 @@
 #include "edge/fetch/encode.h"
 #include "edge/target/request.h"
 #include "proto/base/str.h"
-#include "proto/bedrock_models.h"
+#include "proto/models/bedrock_models.h"
 
 #include <errno.h>
 #include <fnmatch.h>

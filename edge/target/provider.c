@@ -6,8 +6,8 @@
 #include "edge/target/path.h"
 #include "edge/target/source.h"
 #include "proto/base/random.h"
-#include "proto/price.h"
 #include "proto/provider/preset.h"
+#include "proto/rules/price.h"
 #include "proto/text/printed.h"
 
 #include <errno.h>

@@ -10,8 +10,8 @@
 #include "edge/target/passed.h"
 #include "edge/target/secret.h"
 #include "edge/target/stopping.h"
-#include "proto/text.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
+#include "proto/text/text.h"
 
 enum {
     EDGE_FORMER_KEYS = 8,     /* of a provider; the oldest is forgotten */
@@ -56,7 +56,7 @@ struct edge_provider {
     bool adds_cache_marks; /* cache_marks = add: a chat for Claude gets a response's marks. */
     unsigned counters;     /* The edge may ask these EDGE_COUNTS_ counters. */
     bool counts_text;      /* count_input = all */
-    uint32_t factor_ppm; /* price_factor, as in proto/price.h; 0: none */
+    uint32_t factor_ppm; /* price_factor, as in proto/rules/price.h; 0: none */
     bool has_factor;     /* The configuration has that key. */
     bool trust_cost;     /* charge that cost */
     bool trust_cost_given; /* The key is true or false, not auto or unset. */
@@ -107,7 +107,7 @@ struct schema_value;
 /* What a value of max_output_field says, or `absent`. A [route MODEL] has that key, too. */
 enum edge_bound_member edge_provider_output_field(struct schema_value field,
                                                   enum edge_bound_member absent);
-/* What a value of price_factor says, as in proto/price.h. */
+/* What a value of price_factor says, as in proto/rules/price.h. */
 uint32_t edge_provider_factor(struct schema_value factor);
 
 #endif

@@ -2,8 +2,8 @@
 #include "edge/target/targets.h"
 
 #include "proto/base/typed.h"
-#include "proto/price.h"
 #include "proto/provider/schema.h"
+#include "proto/rules/price.h"
 
 #include <errno.h>
 #include <stdio.h>

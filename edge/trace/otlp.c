@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/trace/otlp.h"
 
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <endian.h>
 

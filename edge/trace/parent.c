@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/trace/parent.h"
 
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <sodium.h>
 

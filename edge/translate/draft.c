@@ -4,8 +4,8 @@
 #include "edge/dialect/body.h"
 #include "edge/translate/loss_classes.h"
 #include "proto/base/format.h"
-#include "proto/text.h"
 #include "proto/text/each.h"
+#include "proto/text/text.h"
 
 #include <stdio.h>
 

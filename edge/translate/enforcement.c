@@ -8,8 +8,8 @@
 #include "edge/dialect/find.h"
 #include "edge/translate/writer.h"
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
 #include "proto/text/each.h"
+#include "proto/wire/hash.h"
 
 #include <stdlib.h>
 

@@ -4,8 +4,8 @@
 #include "edge/dialect/find.h"
 #include "proto/base/bytes.h"
 #include "proto/base/str.h"
-#include "proto/hash.h"
 #include "proto/text/each.h"
+#include "proto/wire/hash.h"
 
 #include <stdio.h>
 #include <sys/param.h>

@@ -4,7 +4,7 @@
 #include "edge/dialect/ids.h"
 #include "proto/base/bytes.h"
 #include "proto/base/str.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 

@@ -3,7 +3,7 @@
  */
 #include "edge/translate/losses.h"
 
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <ctype.h>
 #include <string.h>

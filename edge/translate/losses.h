@@ -13,7 +13,7 @@
 #ifndef HOLDFAST_EDGE_TRANSLATE_LOSSES_H
 #define HOLDFAST_EDGE_TRANSLATE_LOSSES_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum {
     EDGE_LOSSES_BYTES = 512, /* The list has room for this many bytes. */

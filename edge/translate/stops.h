@@ -7,7 +7,7 @@
 #define HOLDFAST_EDGE_TRANSLATE_STOPS_H
 
 #include "proto/base/buf.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* A request is refused if its sequences, with two more bytes for each, need more than this. */
 enum { EDGE_STOPS_BYTES = 4096 };

@@ -13,10 +13,10 @@
  * exceeds 256 bytes is replaced by its SHA-256 hash.
  */
 #include "edge/translate/prompt.h"
-#include "proto/hash.h"
-#include "proto/money.h"
-#include "proto/text.h"
+#include "proto/rules/money.h"
 #include "proto/text/each.h"
+#include "proto/text/text.h"
+#include "proto/wire/hash.h"
 
 /* ---- tools ---- */
 

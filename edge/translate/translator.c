@@ -2,7 +2,7 @@
  * Hands a provider's answer, or each event of its stream, to the reader of its API (reader.h).
  */
 #include "edge/translate/reader.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <stdlib.h>
 

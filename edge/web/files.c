@@ -2,9 +2,9 @@
 #include "edge/web/files.h"
 
 #include "edge/web/embedded.h"
-#include "proto/budget.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
+#include "proto/rules/budget.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 #include "ledger/attention/edge_lines.h"
 
 #include "ledger/core/catalogue.h"
-#include "proto/health.h"
+#include "proto/status/health.h"
 #include "proto/text/printed.h"
 #include "proto/text/str.h"
 

@@ -5,8 +5,8 @@
 #include "ledger/core/name.h"
 #include "ledger/core/rules.h"
 #include "proto/base/shell.h"
-#include "proto/guardrail_chain.h"
 #include "proto/message/guard_offer.h"
+#include "proto/message/guardrail_chain.h"
 #include "proto/text/printed.h"
 
 #include <stdio.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/attention/lifted_default.h"
 
-#include "ledger/core/budget_member.h"
+#include "ledger/core/budget/budget_member.h"
 #include "ledger/core/people/user.h"
-#include "proto/budget_default.h"
+#include "proto/rules/budget_default.h"
 
 static bool paces(const struct core_budget *b, const struct core_budget *by_default)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Finds a default that a shorter and lower budget replaces only because that budget is older than
- * PROTO_LEVEL_ADDED_CAPS. A newer one would be added to the default (ledger/core/budget_default.h).
+ * PROTO_LEVEL_ADDED_CAPS. A newer one would be added to the default (ledger/core/budget/budget_default.h).
  */
 #ifndef HOLDFAST_LEDGER_ATTENTION_LIFTED_DEFAULT_H
 #define HOLDFAST_LEDGER_ATTENTION_LIFTED_DEFAULT_H

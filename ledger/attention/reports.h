@@ -7,7 +7,7 @@
 #define HOLDFAST_LEDGER_ATTENTION_REPORTS_H
 
 #include "ledger/attention/lost_edges.h"
-#include "proto/codes.h"
+#include "proto/message/codes.h"
 #include "proto/message/edges.h"
 
 struct kept_report {

@@ -124,7 +124,7 @@ static bool is_forgotten(const struct trouble *t)
     return t->ends_after_ms == ENDS_MS || t->absent_ms >= FORGOTTEN_MS;
 }
 
-/* Providers have alerts of their own (proto/health.h). A repair leaves nothing to fix in Holdfast, but
+/* Providers have alerts of their own (proto/status/health.h). A repair leaves nothing to fix in Holdfast, but
  * the disk may be failing. */
 static bool sends_alert(const struct proto_attention_row *row)
 {

@@ -2,7 +2,7 @@
 #include "ledger/attention/turn_table.h"
 
 #include "proto/base/bytes.h"
-#include "proto/codes.h"
+#include "proto/message/codes.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,7 @@
 #include "ledger/copy/disk_machine.h"
 
 #include "ledger/copy/format.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -8,8 +8,8 @@
 #define HOLDFAST_LEDGER_COPY_DROPPED_H
 
 #include "proto/base/buf.h"
-#include "proto/command.h"
-#include "proto/result.h"
+#include "proto/message/command.h"
+#include "proto/message/result.h"
 
 struct dropped_charge {
     uint64_t index; /* of the settlement's entry, or of the reserve's */

@@ -6,8 +6,8 @@
 #include "ledger/core/record.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
-#include "proto/batch.h"
-#include "proto/level.h"
+#include "proto/message/batch.h"
+#include "proto/wire/level.h"
 
 #include <errno.h>
 #include <inttypes.h>

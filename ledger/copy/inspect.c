@@ -9,8 +9,8 @@
 #include "ledger/core/providers.h"
 #include "ledger/core/setting.h"
 #include "ledger/store/files.h"
-#include "proto/foreign.h"
 #include "proto/message/lone.h"
+#include "proto/secret/foreign.h"
 
 #include <errno.h>
 #include <sys/param.h>

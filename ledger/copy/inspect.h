@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_COPY_INSPECT_H
 
 #include "ledger/copy/manifest.h"
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 #include "proto/message/providers.h"
 
 /* The start of the stored hash of a secret, in hex. It is enough to recognise that secret. */

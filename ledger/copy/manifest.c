@@ -2,8 +2,8 @@
 #include "ledger/copy/manifest.h"
 
 #include "proto/base/conf.h"
-#include "proto/hash.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
+#include "proto/wire/hash.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -15,7 +15,7 @@
 #include "ledger/store/data_dir.h"
 #include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -18,7 +18,7 @@
 
 #include "ledger/copy/dropped.h"
 #include "ledger/store/why.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* Holds the chain hash after one log entry has been applied. */
 struct rebuild_head {

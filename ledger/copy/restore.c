@@ -12,7 +12,7 @@
 #include "ledger/store/files.h"
 #include "ledger/store/origin.h"
 #include "proto/client/recall.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <inttypes.h>

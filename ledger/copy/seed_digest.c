@@ -3,7 +3,7 @@
 
 #include "ledger/core/core.h"
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 struct digest {
     struct proto_sha256 hash;

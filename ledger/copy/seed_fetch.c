@@ -4,7 +4,7 @@
 #include "ledger/copy/restore_usage.h"
 #include "ledger/copy/state_copy.h"
 #include "ledger/store/files.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -15,7 +15,7 @@
 #ifndef HOLDFAST_LEDGER_COPY_SEED_MESSAGES_H
 #define HOLDFAST_LEDGER_COPY_SEED_MESSAGES_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 enum {
     SEED_FORMAT = 1,
@@ -44,7 +44,7 @@ enum seed_code {
     SEED_FAILED = 3,  /* the node could not do it; `text` has the reason */
 };
 
-/* Messages of proto/fields.h, which wants names that begin with proto_. */
+/* Messages of proto/wire/fields.h, which wants names that begin with proto_. */
 #define PROTO_FIELDS_seed_ask(F)                                                                   \
     F(U8, format, 0)                                                                               \
     F(UUID, cluster, 0)                                                                            \

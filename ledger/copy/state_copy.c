@@ -5,7 +5,7 @@
 #include "ledger/core/record.h"
 #include "ledger/store/crash_mark.h"
 #include "ledger/store/files.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <errno.h>
 #include <fcntl.h>

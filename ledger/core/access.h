@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A "model list" (proto/access.h) says which models may be called with the API keys of an org, a
+ * A "model list" (proto/rules/access.h) says which models may be called with the API keys of an org, a
  * team or a member. This file stores and checks those lists. It also decides who may change a
  * member's model list or rate limit. These rules apply once the cluster's feature level (the
  * version of the ledger's rules) has reached PROTO_LEVEL_ACCESS.
@@ -13,7 +13,7 @@
 
 #include "ledger/core/child/child.h"
 #include "ledger/core/handler.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 /* Tests whether a command changes `field`, that is, whether the field's bit is set in the mask
  * v->given. `v` is the command's body, and `message` is its name, such as member_set. Use the macro

@@ -3,8 +3,8 @@
 
 #include "ledger/core/billing/billing.h"
 #include "ledger/core/month.h"
-#include "proto/money.h"
-#include "proto/price.h"
+#include "proto/rules/money.h"
+#include "proto/rules/price.h"
 
 #include <errno.h>
 

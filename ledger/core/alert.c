@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/alert.h"
 
+#include "ledger/core/budget/threshold.h"
 #include "ledger/core/key_owner.h"
 #include "ledger/core/lead_alert.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/people/user.h"
-#include "ledger/core/threshold.h"
 
 #define DAY_US INT64_C(86400000000)
 

@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_CORE_ALERT_H
 
 #include "ledger/core/alert_share.h"
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 
 /* Below PROTO_LEVEL_ALERT_SHARES, the cluster's troubles do not count towards CORE_ALERTS_MAX. So that
  * a faulty courier cannot fill the state, they wait after this many alerts of all kinds in a day. */

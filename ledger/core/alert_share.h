@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Counts what each share (proto/alert_share.h) of an org has used, and what was dropped. A share has
+ * Counts what each share (proto/rules/alert_share.h) of an org has used, and what was dropped. A share has
  * its own CORE_ALERTS_MAX alerts a day. The outbox takes an item while the org has fewer than
  * CORE_ITEMS_MAX, and beyond that while the item's share has fewer than CORE_SHARE_ITEMS.
  *
@@ -9,7 +9,7 @@
 #define HOLDFAST_LEDGER_CORE_ALERT_SHARE_H
 
 #include "ledger/core/state.h"
-#include "proto/alert_share.h"
+#include "proto/rules/alert_share.h"
 
 enum {
     CORE_SHARE_ITEMS = 2000, /* The outbox always has room for so many items of each share. */

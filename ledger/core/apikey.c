@@ -7,7 +7,7 @@
 
 #include "ledger/core/access.h"
 #include "ledger/core/binding.h"
-#include "ledger/core/budget_write.h"
+#include "ledger/core/budget/budget_write.h"
 #include "ledger/core/child/child_end.h"
 #include "ledger/core/key_block.h"
 #include "ledger/core/limit.h"

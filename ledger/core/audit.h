@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_CORE_AUDIT_H
 
 #include "ledger/core/handler.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 void core_audit_write(struct core_machine *m, struct core_command *x);
 /* The same in the name of somebody who has sent an earlier command. */

@@ -4,7 +4,7 @@
 #include "ledger/core/audit.h"
 #include "ledger/core/catalogue.h"
 #include "proto/message/price_source.h"
-#include "proto/price.h"
+#include "proto/rules/price.h"
 
 enum {
     ABSENT = -1,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/binding.h"
 
-#include "ledger/core/budget_write.h"
+#include "ledger/core/budget/budget_write.h"
 #include "ledger/core/guardrail.h"
 #include "ledger/core/long_text.h"
 #include "ledger/core/rules.h"

@@ -2,7 +2,7 @@
 #include "ledger/core/catalogue.h"
 
 #include "ledger/core/handler.h"
-#include "proto/price.h"
+#include "proto/rules/price.h"
 
 uint32_t core_price_row(struct core_machine *m, uint32_t version, struct proto_str model)
 {

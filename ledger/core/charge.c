@@ -4,17 +4,17 @@
 #include "ledger/core/account.h"
 #include "ledger/core/batch/batch.h"
 #include "ledger/core/billing/debt.h"
-#include "ledger/core/budget_others.h"
+#include "ledger/core/budget/budget_others.h"
+#include "ledger/core/budget/counted.h"
 #include "ledger/core/call.h"
 #include "ledger/core/child/child_hold.h"
-#include "ledger/core/counted.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/optional.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/people/user.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/write_off.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #include <sys/param.h>
 

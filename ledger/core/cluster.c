@@ -6,7 +6,7 @@
 #include "ledger/core/month.h"
 #include "ledger/core/page.h"
 #include "ledger/core/people/site.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 #include <errno.h>
 

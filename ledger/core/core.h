@@ -18,10 +18,10 @@
 #ifndef HOLDFAST_LEDGER_CORE_CORE_H
 #define HOLDFAST_LEDGER_CORE_CORE_H
 
-#include "proto/batch.h"
-#include "proto/command.h"
-#include "proto/query.h"
-#include "proto/result.h"
+#include "proto/message/batch.h"
+#include "proto/message/command.h"
+#include "proto/message/query.h"
+#include "proto/message/result.h"
 
 struct core_machine;
 
@@ -173,7 +173,7 @@ struct core_outcome {
     const struct core_item *items; /* in their order */
     const uint8_t *results;
     uint32_t expired;       /* holds that this entry expired */
-    struct proto_hash tail; /* the last leaf of its tree (proto/chain.h) */
+    struct proto_hash tail; /* the last leaf of its tree (proto/wire/chain.h) */
 };
 
 /* Applies an entry with commands. `index` must be the next one: position.index + 1. */
@@ -191,7 +191,7 @@ const char *core_machine_error(const struct core_machine *m); /* why it failed *
 bool core_machine_initialised(const struct core_machine *m);  /* the genesis was applied */
 /* After -EPROTO, this tells an entry of a newer version from a damaged one. */
 bool core_machine_needs_newer(const struct core_machine *m);
-/* The feature level in force (proto/level.h). */
+/* The feature level in force (proto/wire/level.h). */
 uint32_t core_machine_level(const struct core_machine *m);
 /* The last accepted command cluster_add or cluster_remove. Whoever leads carries it out. Stored as
  * it stands here. */

@@ -11,7 +11,7 @@
 #define HOLDFAST_LEDGER_CORE_COURIER_H
 
 #include "ledger/core/state.h"
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 /* Returns the courier's state at the time clock_us on the ledger's clock. */
 enum proto_courier core_courier_state(struct core_machine *m, int64_t clock_us);

@@ -8,12 +8,12 @@
 #include "ledger/core/billing/by_hand.h"
 #include "ledger/core/call.h"
 #include "ledger/core/billing/debt.h"
-#include "ledger/core/counted.h"
+#include "ledger/core/budget/counted.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/billing/topup.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 _Static_assert(sizeof(struct proto_deposit) == sizeof(struct proto_chargeback), "one field list");
 

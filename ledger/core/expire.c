@@ -3,7 +3,7 @@
 
 #include "ledger/core/billing/fee.h"
 #include "ledger/core/billing/topup.h"
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_check.h"
 #include "ledger/core/charge.h"
 #include "ledger/core/child/child_hold.h"
 #include "ledger/core/head.h"

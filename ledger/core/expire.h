@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_CORE_EXPIRE_H
 
 #include "ledger/core/state.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 /* Takes the next step with the holds that are due, at most CORE_EXPIRE_PER_ENTRY, and returns how
  * many. Begins the hash `tail` of the entry with them. */

@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_EXPIRY_QUEUE_H
 #define HOLDFAST_LEDGER_CORE_EXPIRY_QUEUE_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 struct core_open_hold {
     int64_t deadline_us;

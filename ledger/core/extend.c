@@ -6,14 +6,14 @@
  *
  * Each accepted extend also renews the call's lease (lease.h). A *renewal* asks for nothing else. It
  * is not refused for the org's or the key's state, because the call may run on at the provider. Nor
- * is a command that *shrinks* the hold, which proto/command.h describes.
+ * is a command that *shrinks* the hold, which proto/message/command.h describes.
  */
 #include "ledger/core/account.h"
 #include "ledger/core/billing/debt.h"
 #include "ledger/core/billing/fee.h"
 #include "ledger/core/billing/topup.h"
-#include "ledger/core/budget_binding.h"
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_binding.h"
+#include "ledger/core/budget/budget_check.h"
 #include "ledger/core/child/child_hold.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/lease.h"

@@ -4,7 +4,7 @@
 #include "ledger/core/binding.h"
 #include "ledger/core/long_text.h"
 #include "ledger/core/rules.h"
-#include "proto/guardrail_chain.h"
+#include "proto/message/guardrail_chain.h"
 
 #define X(number, name) | 1u << (number)
 enum { ALL_PLACES = 0 PROTO_PLACES(X), ALL_PII = 0 PROTO_PIIS(X) };

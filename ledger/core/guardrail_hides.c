@@ -4,7 +4,7 @@
 #include "ledger/core/guardrail.h"
 
 #include "ledger/core/binding.h"
-#include "proto/guardrail_chain.h"
+#include "proto/message/guardrail_chain.h"
 
 /* Makes the row without its word list, which no rule of the chain depends on. */
 static const struct proto_guardrail_row *bound_row(struct core_machine *m,

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What carries out a command. To add one: a row in PROTO_COMMANDS (proto/command.h), and a
+ * What carries out a command. To add one: a row in PROTO_COMMANDS (proto/message/command.h), and a
  * `const struct core_handler core_handle_NAME` in the file of its noun. execute.c calls it.
  */
 #ifndef HOLDFAST_LEDGER_CORE_HANDLER_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/key_block.h"
 
-#include "proto/sign_in_key.h"
+#include "proto/secret/sign_in_key.h"
 
 enum { BLOCK_MARKS = CORE_MARK_LEAD_BLOCK | CORE_MARK_ADMIN_TOO };
 

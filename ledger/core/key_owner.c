@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/key_owner.h"
 
-#include "ledger/core/run_budget.h"
+#include "ledger/core/budget/run_budget.h"
 
 static uint32_t owner_of(struct core_machine *m, const struct proto_uuid *org, unsigned scope,
                          uint32_t subject)

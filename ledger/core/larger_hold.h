@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Decides how much of a candidate's `wanted` amount an admitted call gets (proto/command.h).
+ * Decides how much of a candidate's `wanted` amount an admitted call gets (proto/message/command.h).
  *
  * A hold exceeds its need only if money is ample in the balance, and in each budget and child key
  * that can refuse the call. The reserve's `share` says what is ample:

@@ -3,7 +3,7 @@
 
 #include "ledger/core/hold.h"
 #include "ledger/core/rate.h"
-#include "proto/lease.h"
+#include "proto/rules/lease.h"
 
 #include <errno.h>
 

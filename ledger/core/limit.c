@@ -5,14 +5,14 @@
 #include "ledger/core/limit.h"
 
 #include "ledger/core/access.h"
-#include "ledger/core/budget_write.h"
+#include "ledger/core/budget/budget_write.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/page.h"
 #include "ledger/core/people/user.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/target_limit.h"
-#include "proto/rate_limit.h"
+#include "proto/rules/rate_limit.h"
 
 #include <sys/param.h>
 

@@ -3,7 +3,7 @@
 
 #include "ledger/core/alert.h"
 #include "ledger/core/credit.h"
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 void core_low_balance_look(struct core_machine *m, const struct proto_uuid *org_id,
                            struct core_org *org)

@@ -12,7 +12,7 @@
 #include "ledger/core/restores.h"
 #include "ledger/core/billing/topup.h"
 
-#include "proto/chain.h"
+#include "proto/wire/chain.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include "ledger/core/cluster.h"
 #include "ledger/core/state.h"
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <errno.h>
 

@@ -2,7 +2,7 @@
 #include "ledger/core/month.h"
 
 #include "ledger/core/calendar.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 #define DAY_US INT64_C(86400000000)
 /* A 4800th of 400 years. No month begins more than 4 days from its multiple. */

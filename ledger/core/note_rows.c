@@ -2,11 +2,11 @@
  * The query `notes`: keys, teams, customers and templates, each with its note, budgets and limit.
  */
 #include "ledger/core/access.h"
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_check.h"
 #include "ledger/core/customer.h"
 #include "ledger/core/note.h"
 #include "ledger/core/page.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 static uint8_t kind_of(const struct page *p)
 {

@@ -2,7 +2,7 @@
 #include "ledger/core/optional.h"
 
 #include "ledger/core/billing/debt.h"
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_check.h"
 #include "ledger/core/child/child_hold.h"
 #include "ledger/core/credit.h"
 #include "proto/message/ceiling.h"

@@ -2,7 +2,7 @@
  * Tells the operator's org (operator_org.h) once that an *outage* has begun, and once that it has
  * ended. An outage is a failing provider, or a lasting trouble of the cluster.
  *
- * The courier judges the providers (proto/health.h), and the leader judges the troubles
+ * The courier judges the providers (proto/status/health.h), and the leader judges the troubles
  * (ledger/attention/troubles.h). Both verdicts come with the courier's lease, and may be repeated.
  * So the ledger remembers which outages are open: their alerts form a list, the latest first. An
  * outage is forgotten with its alert.

@@ -2,7 +2,7 @@
 #include "ledger/core/overrun.h"
 
 #include "ledger/core/authority.h"
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_check.h"
 
 #define DAY_US INT64_C(86400000000)
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What answers a query. To add one: a row in PROTO_QUERIES (proto/query.h), and a
+ * What answers a query. To add one: a row in PROTO_QUERIES (proto/message/query.h), and a
  * `const struct core_reader core_read_NAME` in the file of its noun. query.c calls it. If members may
  * ask it, it also needs a rule in sight_rows.c.
  */

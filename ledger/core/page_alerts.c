@@ -3,7 +3,7 @@
 #include "ledger/core/alert.h"
 #include "ledger/core/key_owner.h"
 #include "ledger/core/lead_alert.h"
-#include "ledger/core/lead_raise.h"
+#include "ledger/core/budget/lead_raise.h"
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/job.h"
 #include "ledger/core/people/notice.h"

@@ -8,7 +8,7 @@
 #include "ledger/core/name.h"
 #include "ledger/core/page.h"
 #include "ledger/core/rules.h"
-#include "proto/guardrail_chain.h"
+#include "proto/message/guardrail_chain.h"
 
 _Static_assert(PROTO_GUARD_LEVELS *(PROTO_WORDS_MAX + PROTO_PROMPT_MAX + CORE_ROW_MAX) <
                    PROTO_ANSWER_MAX,

@@ -10,7 +10,7 @@
 #define HOLDFAST_LEDGER_CORE_PRICING_H
 
 #include "ledger/core/catalogue.h"
-#include "proto/price.h"
+#include "proto/rules/price.h"
 
 #include <errno.h>
 

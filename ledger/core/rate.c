@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/rate.h"
 
-#include "ledger/core/budget_member.h"
+#include "ledger/core/budget/budget_member.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/name.h"
 #include "ledger/core/steps.h"
 #include "ledger/core/target_limit.h"
-#include "proto/rate_limit.h"
-#include "proto/tokens.h"
+#include "proto/rules/rate_limit.h"
+#include "proto/rules/tokens.h"
 
 #include <errno.h>
 

@@ -12,7 +12,7 @@
  * are read and written when a new second begins, so a busy caller does so once a second.
  *
  * At most one limit of each scope applies to a call. The own one of a customer or member takes the
- * place of that of `*`, apart from the values that it inherits (proto/rate_limit.h). A member has one
+ * place of that of `*`, apart from the values that it inherits (proto/rules/rate_limit.h). A member has one
  * rate under both.
  * The limits on the call's model and provider (target_limit.h) apply in addition.
  * For all calls of an org the operator can set a limit, too; the lower one counts.
@@ -20,7 +20,7 @@
  * Tokens are what the reserve expects, and what the extends of a growing hold add. When the call
  * ends, they are corrected: fewer in the step that counted the last of them, more in the present
  * one. So tokens may go above their limit, calls never do. A strict limit counts the most that the
- * call can need, so its tokens do not, either. proto/tokens.h has the rule for the reserve.
+ * call can need, so its tokens do not, either. proto/rules/tokens.h has the rule for the reserve.
  *
  * A call runs from its reserve until its hold is no longer open, except while its lease has lapsed
  * (lease.h).
@@ -31,7 +31,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_RATE_H
 #define HOLDFAST_LEDGER_CORE_RATE_H
 
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_check.h"
 
 enum { CORE_TOKENS_AS_RESERVED = -1 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * rebate: gives back what the estimates of a day have overcharged (F57). proto/command.h has the
+ * rebate: gives back what the estimates of a day have overcharged (F57). proto/message/command.h has the
  * rules. It also gives back the surplus of provisional prices (F79). It needs no record of a hold, so
  * it works long after `adjust` has stopped working.
  */
@@ -9,7 +9,7 @@
 #include "ledger/core/dedup.h"
 #include "ledger/core/hold.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #define DAY_US INT64_C(86400000000)
 

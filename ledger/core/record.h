@@ -19,8 +19,8 @@
 #include "ledger/core/record_billing.h"
 #include "ledger/core/record_child.h"
 #include "ledger/core/record_scim.h"
-#include "proto/bounds.h"
-#include "proto/budget.h"
+#include "proto/message/bounds.h"
+#include "proto/rules/budget.h"
 
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored little-endian");
 
@@ -331,7 +331,7 @@ struct core_limit {
     uint32_t number, rpm, tpm, parallel; /* number 0: there is none at all */
     uint8_t strict;                      /* tokens count with their upper bound */
     uint8_t skip_cache_reads;            /* from PROTO_LEVEL_TOKENS on */
-    uint8_t inherits;                    /* from PROTO_LEVEL_INHERITS on: see proto/rate_limit.h */
+    uint8_t inherits;                    /* from PROTO_LEVEL_INHERITS on: see proto/rules/rate_limit.h */
     uint8_t pad[1];
 };
 
@@ -423,7 +423,7 @@ struct core_org {
     char name[PROTO_NAME_MAX];
     uint16_t level; /* that its records were brought to (upgrade.h); 0: the first */
     uint8_t zoned;  /* it has a record in the table `zone`; then utc_offset is 0 */
-    /* From PROTO_LEVEL_PROVISIONAL on. The revision is that of a rebate (proto/command.h). */
+    /* From PROTO_LEVEL_PROVISIONAL on. The revision is that of a rebate (proto/message/command.h). */
     uint8_t provisional_prices;
     uint32_t revision;
     /* credit.h. They stand here because every hold reads them with the accounts. */

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_RECORD_CHILD_H
 #define HOLDFAST_LEDGER_CORE_RECORD_CHILD_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* A child is known for a day after its end. */
 #define CORE_CHILD_KEEP_US INT64_C(86400000000)

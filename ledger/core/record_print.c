@@ -4,7 +4,7 @@
  */
 #include "ledger/core/record.h"
 #include "proto/base/bytes.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 static void number(struct proto_text *t, const char *name, int64_t v)
 {

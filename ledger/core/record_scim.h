@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_RECORD_SCIM_H
 #define HOLDFAST_LEDGER_CORE_RECORD_SCIM_H
 
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 
 struct core_scim {
     /* These two arrays describe the org's latest SCIM tokens, with which the identity provider

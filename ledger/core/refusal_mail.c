@@ -2,12 +2,12 @@
 #include "ledger/core/refusal_mail.h"
 
 #include "ledger/core/alert.h"
-#include "ledger/core/budget_mail.h"
+#include "ledger/core/budget/budget_mail.h"
+#include "ledger/core/budget/lead_raise.h"
+#include "ledger/core/budget/run_budget.h"
+#include "ledger/core/budget/threshold.h"
 #include "ledger/core/key_owner.h"
-#include "ledger/core/lead_raise.h"
 #include "ledger/core/people/user.h"
-#include "ledger/core/run_budget.h"
-#include "ledger/core/threshold.h"
 #include "proto/base/bytes.h"
 
 #define DAY_US INT64_C(86400000000)

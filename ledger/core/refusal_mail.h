@@ -12,7 +12,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_REFUSAL_MAIL_H
 #define HOLDFAST_LEDGER_CORE_REFUSAL_MAIL_H
 
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_check.h"
 
 enum {
     /* Mails a day about one budget. A default for members has this many for each member. */

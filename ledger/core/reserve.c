@@ -7,9 +7,10 @@
 #include "ledger/core/billing/fee.h"
 #include "ledger/core/billing/topup.h"
 #include "ledger/core/binding.h"
-#include "ledger/core/budget_binding.h"
-#include "ledger/core/budget_model.h"
-#include "ledger/core/budget_others.h"
+#include "ledger/core/budget/budget_binding.h"
+#include "ledger/core/budget/budget_model.h"
+#include "ledger/core/budget/budget_others.h"
+#include "ledger/core/budget/refusing.h"
 #include "ledger/core/call.h"
 #include "ledger/core/catalogue.h"
 #include "ledger/core/charge.h"
@@ -23,9 +24,8 @@
 #include "ledger/core/optional.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/refusal_mail.h"
-#include "ledger/core/refusing.h"
 #include "proto/message/tentative.h"
-#include "proto/openrouter_row.h"
+#include "proto/models/openrouter_row.h"
 
 #include <errno.h>
 #include <sys/param.h>

@@ -2,7 +2,7 @@
 #include "ledger/core/restores.h"
 
 #include "ledger/core/state.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 enum { KIND_CONFIGURATION = 3 }; /* This is ENTRY_CHANGE, whose header the core must not include. */
 

@@ -6,10 +6,10 @@
 
 #include "ledger/core/apikey.h"
 #include "ledger/core/audit.h"
+#include "ledger/core/budget/limit_index.h"
+#include "ledger/core/budget/run_budget.h"
 #include "ledger/core/key_block.h"
-#include "ledger/core/limit_index.h"
 #include "ledger/core/people/user.h"
-#include "ledger/core/run_budget.h"
 
 static bool lacks_room(struct core_machine *m, const struct core_command *x)
 {

@@ -2,7 +2,7 @@
  * settle: charges what the call cost, once (F1, F8, F9). The hold's token authorises it, whatever
  * has happened to key, team, org or budget since the reserve.
  */
-#include "ledger/core/budget_others.h"
+#include "ledger/core/budget/budget_others.h"
 #include "ledger/core/charge.h"
 #include "ledger/core/billing/fee.h"
 #include "ledger/core/pricing.h"

@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_CORE_SIGHT_ROWS_H
 
 #include "ledger/core/sight.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 bool core_sight_may_ask(struct core_sight sight, unsigned query_kind);
 /* Returns what the asker of q gets of an encoded row: all of it, nothing, or a reduced row that was

@@ -11,7 +11,7 @@
 #include "ledger/core/cache.h"
 #include "ledger/core/expiry_queue.h"
 #include "ledger/core/migration.h"
-#include "proto/window.h"
+#include "proto/rules/window.h"
 
 struct core_machine {
     struct core_cache cache;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/target_limit.h"
 
-#include "ledger/core/budget_model.h"
+#include "ledger/core/budget/budget_model.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 

@@ -9,7 +9,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_TARGET_LIMIT_H
 #define HOLDFAST_LEDGER_CORE_TARGET_LIMIT_H
 
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_check.h"
 
 /* Identifies a rate limit of any kind, as limit_put does. The order of the patterns does not count. */
 struct core_limit_id {

@@ -5,7 +5,7 @@
  */
 #include "ledger/core/access.h"
 #include "ledger/core/binding.h"
-#include "ledger/core/budget_write.h"
+#include "ledger/core/budget/budget_write.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/note.h"
 #include "ledger/core/page.h"

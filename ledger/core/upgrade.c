@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/upgrade.h"
 
-#include "ledger/core/budget_write.h"
+#include "ledger/core/budget/budget_write.h"
 #include "ledger/core/child/child_end.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/people/key_maker.h"

@@ -2,9 +2,9 @@
 #include "ledger/core/write_off.h"
 
 #include "ledger/core/batch/batch.h"
+#include "ledger/core/budget/counter.h"
 #include "ledger/core/catalogue.h"
 #include "ledger/core/child/child_hold.h"
-#include "ledger/core/counter.h"
 #include "ledger/core/hold.h"
 
 #include <sys/param.h>

@@ -6,7 +6,7 @@
 #include "ledger/migrate/old_machine.h"
 #include "ledger/node/config.h"
 #include "ledger/node/exit.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -8,7 +8,7 @@
 #define HOLDFAST_LEDGER_NODE_ADMISSION_H
 
 #include "ledger/node/request.h"
-#include "proto/codes.h"
+#include "proto/message/codes.h"
 
 struct node;
 

@@ -3,7 +3,7 @@
 
 #include "ledger/node/node_state.h"
 #include "ledger/node/reply.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 const char *node_client_address(const struct node *n, uint64_t id)
 {

@@ -2,7 +2,7 @@
 #include "ledger/node/checkpoint.h"
 
 #include "proto/base/check.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 const struct state_sweep_rules checkpoint_sweep = {
     .ranges = CORE_DEAD_RANGES, .range = core_dead_range, .dead = core_record_dead};

@@ -6,7 +6,7 @@
 #include "ledger/node/lineage.h"
 #include "ledger/node/node_state.h"
 #include "proto/base/log.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 #include <errno.h>
 #include <stdio.h>

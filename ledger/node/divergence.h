@@ -18,7 +18,7 @@
 #define HOLDFAST_LEDGER_NODE_DIVERGENCE_H
 
 #include "ledger/node/view.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 enum divergence_verdict { DIVERGENCE_SOUND, DIVERGENCE_DISPUTED, DIVERGENCE_MINORITY };
 enum divergence_with { DIVERGENCE_UNKNOWN, DIVERGENCE_AGREES, DIVERGENCE_DIFFERS };

@@ -7,7 +7,7 @@
 #ifndef HOLDFAST_LEDGER_NODE_FAULTS_H
 #define HOLDFAST_LEDGER_NODE_FAULTS_H
 
-#include "proto/envelope.h"
+#include "proto/message/envelope.h"
 
 /* The faults are listed from the most severe to the least severe. */
 #define NODE_FAULTS(X)                                                                             \

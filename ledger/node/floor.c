@@ -3,7 +3,7 @@
 
 #include "ledger/node/node_state.h"
 #include "proto/base/log.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 #include <sys/param.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the cluster at or above the floor (proto/level.h). The server calls this file, and the
+ * Keeps the cluster at or above the floor (proto/wire/level.h). The server calls this file, and the
  * simulators do not, because they run the node at every level.
  *
  * Below the floor, a node answers only status requests, and gets the level raised:

@@ -4,7 +4,7 @@
 #include "ledger/node/answer.h"
 #include "ledger/node/node_state.h"
 #include "proto/base/log.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <stdio.h>
 

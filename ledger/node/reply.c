@@ -5,9 +5,9 @@
 #include "proto/base/check.h"
 #include "proto/base/log.h"
 #include "proto/message/private_budget.h"
-#include "proto/query.h"
-#include "proto/reshape.h"
-#include "proto/result.h"
+#include "proto/message/query.h"
+#include "proto/message/reshape.h"
+#include "proto/message/result.h"
 
 #include <stdlib.h>
 

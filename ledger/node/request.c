@@ -2,7 +2,7 @@
 #include "ledger/node/request.h"
 
 #include "proto/base/check.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 #include <errno.h>
 #include <stdio.h>

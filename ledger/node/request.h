@@ -6,8 +6,8 @@
 #ifndef HOLDFAST_LEDGER_NODE_REQUEST_H
 #define HOLDFAST_LEDGER_NODE_REQUEST_H
 
-#include "proto/command.h"
-#include "proto/envelope.h"
+#include "proto/message/command.h"
+#include "proto/message/envelope.h"
 #include "proto/net/frame.h"
 
 /* The sender of an outdated request or command gets this reason. */
@@ -42,7 +42,7 @@ struct request_command {
 struct request {
     struct request *prev, *next; /* in a list of the intake or of the reads */
     enum proto_request_kind kind;
-    uint32_t version; /* of its reply (proto/envelope.h) */
+    uint32_t version; /* of its reply (proto/message/envelope.h) */
     bool stale;
     bool proposed;    /* at least one command went into an entry */
     unsigned left;    /* commands without an outcome */

@@ -6,11 +6,11 @@
 #include "ledger/node/answer.h"
 #include "ledger/node/node_state.h"
 #include "ledger/node/reply.h"
-#include "proto/level.h"
 #include "proto/message/attention.h"
 #include "proto/message/daily_bill.h"
 #include "proto/message/lone.h"
 #include "proto/message/restores.h"
+#include "proto/wire/level.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -9,7 +9,7 @@
 #define HOLDFAST_LEDGER_NODE_TOKEN_RESET_H
 
 #include "ledger/node/request.h"
-#include "proto/codes.h"
+#include "proto/message/codes.h"
 
 enum {
     TOKEN_RESET_CHALLENGE_MS = 60000, /* A challenge is good for at most this long. */

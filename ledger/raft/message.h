@@ -15,7 +15,7 @@
 
 #include "ledger/raft/notice.h"
 #include "ledger/store/entry.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <raft.h>
 

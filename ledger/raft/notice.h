@@ -14,7 +14,7 @@
 #define HOLDFAST_LEDGER_RAFT_NOTICE_H
 
 #include "ledger/store/witness.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 enum {
     NOTICE_MAX = 512,      /* bytes of a notice that is encoded here */

@@ -9,8 +9,8 @@
 #include "ledger/store/repairs.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-#include "proto/batch.h"
 #include "proto/message/attention.h"
+#include "proto/message/batch.h"
 
 #include <errno.h>
 #include <sys/param.h>

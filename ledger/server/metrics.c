@@ -3,10 +3,10 @@
 
 #include "ledger/server/certificates.h"
 #include "ledger/store/log_store.h"
-#include "proto/alert.h"
 #include "proto/metrics/port.h"
 #include "proto/metrics/process.h"
 #include "proto/net/keyring.h"
+#include "proto/rules/alert.h"
 
 #include <errno.h>
 #include <pthread.h>

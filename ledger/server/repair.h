@@ -20,7 +20,7 @@
 
 #include "ledger/node/config.h"
 #include "ledger/store/vote_store.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 /* A start checks so many records of each part. Accounts, keys and budgets come first. */
 enum { REPAIR_CHECKED_AT_START = 100000 };

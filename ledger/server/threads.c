@@ -5,7 +5,7 @@
 #include "ledger/server/server_state.h"
 
 #include "proto/base/log.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 /* ---- log and checkpoints ---- */
 

@@ -11,7 +11,7 @@
 #include "ledger/node/reply.h"
 #include "ledger/store/files.h"
 #include "proto/base/log.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 #include <errno.h>
 #include <stdlib.h>

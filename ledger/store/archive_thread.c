@@ -4,7 +4,7 @@
 #include "ledger/store/archive_history.h"
 #include "ledger/store/archive_mark.h"
 #include "ledger/store/thread.h"
-#include "proto/batch.h"
+#include "proto/message/batch.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_LEDGER_STORE_ENTRY_H
 #define HOLDFAST_LEDGER_STORE_ENTRY_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* The values stand on disk, and are libraft's entry types. */
 enum entry_kind {

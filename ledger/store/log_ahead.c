@@ -12,7 +12,7 @@
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_STORE_LOG_FILE_CODEC_H
 
 #include "ledger/store/log_file.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 enum {
     LOG_HEAD_SIZE = 8 + 4 + 2 + 16 + 8 + 32,

@@ -6,7 +6,7 @@
 #include "ledger/store/entry_codec.h"
 #include "ledger/store/log_file_codec.h"
 #include "proto/base/check.h"
-#include "proto/batch.h"
+#include "proto/message/batch.h"
 
 #include <errno.h>
 #include <fcntl.h>

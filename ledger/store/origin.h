@@ -7,7 +7,7 @@
 #define HOLDFAST_LEDGER_STORE_ORIGIN_H
 
 #include "ledger/store/why.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 __attribute__((warn_unused_result)) int
 origin_write(const char *dir, const struct proto_uuid *cluster, struct store_why *why);

@@ -2,7 +2,7 @@
 #include "ledger/store/repairs.h"
 
 #include "ledger/store/files.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -6,7 +6,7 @@
 #include "ledger/store/env.h"
 #include "ledger/store/files.h"
 #include "proto/base/bytes.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <inttypes.h>

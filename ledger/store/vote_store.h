@@ -8,7 +8,7 @@
 #define HOLDFAST_LEDGER_STORE_VOTE_STORE_H
 
 #include "ledger/store/why.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* Of the whole data directory. MIGRATED has the same layout: b675346 and de8a761 refuse the number. */
 enum { VOTE_STORE_FORMAT = 1, VOTE_STORE_FORMAT_MIGRATED = 0x101 };

@@ -2,7 +2,7 @@
 #include "ledger/store/witness.h"
 
 #include "ledger/store/files.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <stdlib.h>

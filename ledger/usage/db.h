@@ -8,7 +8,7 @@
 #define HOLDFAST_LEDGER_USAGE_DB_H
 
 #include "ledger/store/why.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <sqlite3.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/fact.h"
 #include "proto/message/release_reason.h"
-#include "proto/routing_suffix.h"
+#include "proto/models/routing_suffix.h"
 
 _Static_assert(sizeof(struct usage_fact) + USAGE_WHO_MAX + 1 + PROTO_NAME_MAX + 16 <=
                    USAGE_FACT_MAX,

@@ -8,7 +8,7 @@
 #define HOLDFAST_LEDGER_USAGE_MEMBERS_H
 
 #include "ledger/core/sight.h"
-#include "proto/usage.h"
+#include "proto/message/usage.h"
 
 struct usage_members {
     /* This is the length of of_key. It is 0 unless usage_needs_members. */

@@ -5,7 +5,7 @@
 #include "ledger/usage/provisional.h"
 
 #include "proto/base/bytes.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #define DAY_US INT64_C(86400000000)
 

@@ -15,7 +15,7 @@
 
 #include "ledger/usage/db.h"
 #include "ledger/usage/fact.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 /* Adds the row for a provisionally priced call that has ended. `opened` is the fact of the call's
  * start, `end` is the fact of its end, and `joined` is the result of merging both facts. */

@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_USAGE_RANKING_H
 
 #include "ledger/usage/fact.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 enum { USAGE_RANKED = PROTO_ANSWER_ROWS };
 

@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_USAGE_TABLE_H
 
 #include "proto/base/buf.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #define USAGE_TABLE_BYTES ((size_t)128 << 20)
 

@@ -6,8 +6,8 @@
 #define HOLDFAST_LEDGER_USAGE_ZONE_H
 
 #include "ledger/usage/days.h"
-#include "proto/usage.h"
-#include "proto/zone.h"
+#include "proto/message/usage.h"
+#include "proto/rules/zone.h"
 
 struct usage_zone {
     uint32_t n; /* This is the length of `offsets` in bytes. 0 means that the zone is UTC. */
@@ -15,7 +15,7 @@ struct usage_zone {
 };
 
 /* Sets z to the org's time zone. `offsets` is the encoded list of the zone's UTC offsets over time
- * (proto/zone.h). If that list is empty, the zone has the fixed offset utc_offset, in hours. */
+ * (proto/rules/zone.h). If that list is empty, the zone has the fixed offset utc_offset, in hours. */
 static inline void usage_zone_set(struct usage_zone *z, struct proto_str offsets,
                                   int64_t utc_offset)
 {

@@ -4,7 +4,7 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/admin/person.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 static const struct admin_field set[] = {
     ADMIN_ASIDE("name", TEXT, "your display name", .must = true), {0}};

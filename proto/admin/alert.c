@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/nouns.h"
 
-#include "proto/alert.h"
-#include "proto/budget.h"
+#include "proto/rules/alert.h"
+#include "proto/rules/budget.h"
 
 static const struct admin_field row[] = {
     ADMIN(alert_row, "alert", alert, NUMBER, NULL, .detail = true),

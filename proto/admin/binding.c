@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/binding.h"
 
-#include "proto/budget.h"
 #include "proto/message/budget_state.h"
+#include "proto/rules/budget.h"
 
 enum { SUMMARY_BYTES = 192, CENT_NANOS = 10000000, MICRO_NANOS = 1000 };
 

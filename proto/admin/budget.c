@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/nouns.h"
 
-#include "proto/budget.h"
-#include "proto/forecast.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/forecast.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/budget_rules.h"
 
-#include "proto/budget_default.h"
+#include "proto/rules/budget_default.h"
 #include "proto/text/printed.h"
 #include "proto/text/str.h"
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Compares budgets by their rows, for the preview and the advice. These functions repeat the rules of
- * ledger/core/budget_default.h and budget_raise.h.
+ * ledger/core/budget/budget_default.h and budget_raise.h.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_BUDGET_RULES_H
 #define HOLDFAST_PROTO_ADMIN_BUDGET_RULES_H
 
-#include "proto/budget.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
+#include "proto/rules/budget.h"
 
 /* Returns whether the budget has a counter for each member or name. */
 bool admin_budget_is_for_each(const struct proto_budget_row *b);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/budget_state.h"
 
-#include "proto/budget.h"
 #include "proto/message/budget_state.h"
+#include "proto/rules/budget.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_PROTO_ADMIN_CALL_ID_H
 #define HOLDFAST_PROTO_ADMIN_CALL_ID_H
 
-#include "proto/usage.h"
+#include "proto/message/usage.h"
 
 /* This is the maximum length of the pasted text, in bytes. */
 enum { ADMIN_CALL_ID_MAX = 4096 };

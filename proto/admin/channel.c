@@ -5,9 +5,9 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/base/url.h"
-#include "proto/hash.h"
+#include "proto/secret/vault.h"
 #include "proto/text/plain.h"
-#include "proto/vault.h"
+#include "proto/wire/hash.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/delivery.h"
 
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 #include <stdio.h>
 

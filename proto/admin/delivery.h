@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_PROTO_ADMIN_DELIVERY_H
 #define HOLDFAST_PROTO_ADMIN_DELIVERY_H
 
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 enum { ADMIN_DELIVERY_TEXT = 320 };
 #define ADMIN_NO_INVITATION_MAIL "nothing mails invitations" /* begins that warning */

@@ -3,7 +3,7 @@
  */
 #include "proto/admin/nouns.h"
 
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 #define WHOSE(message)                                                                             \
     ADMIN(message, "scope", scope, NAMED, "what it applies to", .name_of = proto_scope_name,       \

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/guardrail_faults.h"
 
-#include "proto/guardrail_chain.h"
+#include "proto/message/guardrail_chain.h"
 
 static bool checks(const struct proto_guardrail_row *g, enum proto_detector detector)
 {

@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_PROTO_ADMIN_GUARDRAIL_FAULTS_H
 #define HOLDFAST_PROTO_ADMIN_GUARDRAIL_FAULTS_H
 
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 /* Returns whether the guardrail checks for words, but lists none. */
 bool admin_guardrail_lacks_words(const struct proto_guardrail_row *g);

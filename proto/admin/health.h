@@ -6,9 +6,9 @@
 #define HOLDFAST_PROTO_ADMIN_HEALTH_H
 
 #include "proto/admin/admin.h"
-#include "proto/health.h"
 #include "proto/message/daily_bill.h"
 #include "proto/message/refused_edges.h"
+#include "proto/status/health.h"
 
 /* Adds name, state, build, seen, shares, version and error to the object. */
 void admin_edge_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_edge_row *edge,

@@ -3,8 +3,8 @@
  */
 #include "proto/admin/nouns.h"
 
-#include "proto/address.h"
 #include "proto/admin/person.h"
+#include "proto/secret/address.h"
 
 const struct admin_field admin_invite_make[] = {
     ADMIN_ASIDE("email", TEXT, "the person's email address", .must = true),

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/json.h"
 
-#include "proto/text.h"
 #include "proto/text/each.h"
 #include "proto/text/printed.h"
+#include "proto/text/text.h"
 
 #include <stdio.h>
 

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_PROTO_ADMIN_JSON_H
 #define HOLDFAST_PROTO_ADMIN_JSON_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <yyjson.h>
 

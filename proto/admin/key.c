@@ -2,7 +2,7 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/base/random.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 #define WHICH(message) ADMIN(message, "key", key, KEY, "the key", .must = true)
 /* What `create` and `set` have in common. An empty --models must not lift a key's restriction. */

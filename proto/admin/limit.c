@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/nouns.h"
 
-#include "proto/rate_limit.h"
+#include "proto/rules/rate_limit.h"
 
 static PROTO_DEFINE_NAME(value_name, PROTO_LIMIT_VALUES)
 

@@ -2,7 +2,7 @@
 #include "proto/admin/lookup.h"
 
 #include "proto/admin/names.h"
-#include "proto/child_key.h"
+#include "proto/secret/child_key.h"
 #include "proto/text/plain.h"
 
 #include <stdio.h>

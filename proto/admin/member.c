@@ -3,8 +3,8 @@
  */
 #include "proto/admin/nouns.h"
 
-#include "proto/address.h"
 #include "proto/admin/person.h"
+#include "proto/secret/address.h"
 #include "proto/text/plain.h"
 
 #include <stdlib.h>

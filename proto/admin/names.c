@@ -6,8 +6,8 @@
 
 #include "proto/base/hash.h"
 #include "proto/base/typed.h"
-#include "proto/family.h"
-#include "proto/text.h"
+#include "proto/models/family.h"
+#include "proto/text/text.h"
 
 #include <stdlib.h>
 #include <utf8proc.h>

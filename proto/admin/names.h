@@ -10,7 +10,7 @@
 #define HOLDFAST_PROTO_ADMIN_NAMES_H
 
 #include "proto/base/buf.h"
-#include "proto/usage.h"
+#include "proto/message/usage.h"
 
 /* The cache (struct admin_shelf) holds at most this many sets. When it is full, the oldest set is
  * dropped. */
@@ -48,7 +48,7 @@ void admin_names_release(struct admin_names *set);
 bool admin_names_next(const struct admin_names *set, struct proto_str name, uint32_t *at,
                       struct proto_str *spelling);
 
-/* Returns whether the set has a dated name of this model (proto/family.h). */
+/* Returns whether the set has a dated name of this model (proto/models/family.h). */
 bool admin_names_have_dated(const struct admin_names *set, struct proto_str model);
 
 /* Returns whether `a` is a spelling of `b`, or equal to it. */

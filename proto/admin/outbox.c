@@ -3,9 +3,9 @@
  */
 #include "proto/admin/nouns.h"
 
-#include "proto/alert.h"
-#include "proto/budget.h"
-#include "proto/role.h"
+#include "proto/message/role.h"
+#include "proto/rules/alert.h"
+#include "proto/rules/budget.h"
 
 /* Of a row as admin_outbox_shown gives it. */
 static const struct admin_field row[] = {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/person.h"
 
-#include "proto/address.h"
 #include "proto/admin/nouns.h"
 #include "proto/base/random.h"
+#include "proto/secret/address.h"
 #include "proto/text/plain.h"
 
 #include <stdio.h>

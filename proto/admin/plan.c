@@ -2,8 +2,8 @@
  * Plans: the operator makes and assigns them. An owner buys one with a payment.
  */
 #include "proto/admin/nouns.h"
-#include "proto/bounds.h"
-#include "proto/money.h"
+#include "proto/message/bounds.h"
+#include "proto/rules/money.h"
 #include "proto/text/plain.h"
 
 static const struct admin_field create[] = {

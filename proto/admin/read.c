@@ -9,10 +9,10 @@
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/base/format.h"
-#include "proto/budget.h"
-#include "proto/money.h"
-#include "proto/vault.h"
-#include "proto/window.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/money.h"
+#include "proto/rules/window.h"
+#include "proto/secret/vault.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -13,7 +13,7 @@
 #define HOLDFAST_PROTO_ADMIN_REFUSAL_H
 
 #include "proto/admin/admin.h"
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 
 /* These facts help to explain a refusal. A zeroed struct means that none are known. */
 struct admin_cause {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/restores.h"
 
-#include "proto/text.h"
 #include "proto/text/printed.h"
+#include "proto/text/text.h"
 
 #include <inttypes.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/why.h"
 
-#include "proto/budget.h"
 #include "proto/message/release_reason.h"
+#include "proto/rules/budget.h"
 
 #include <strings.h>
 

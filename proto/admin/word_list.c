@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/word_list.h"
 
-#include "proto/guardrail.h"
+#include "proto/rules/guardrail.h"
 #include "proto/text/str.h"
 
 #include <stdio.h>

@@ -14,7 +14,7 @@
 #define HOLDFAST_PROTO_ADMIN_WORD_LIST_H
 
 #include "proto/base/typed.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* Converts a word list to the stored form. `text` must be UTF-8 with LF line ends, as the functions
  * of typed.h return it. The caller frees the result. If `text` is already in the stored form, the

@@ -3,18 +3,18 @@
  */
 #include "proto/admin/nouns.h"
 
-#include "proto/address.h"
 #include "proto/admin/budget_state.h"
 #include "proto/admin/price.h"
 #include "proto/admin/time/org_zone.h"
 #include "proto/admin/tries.h"
 #include "proto/admin/why.h"
 #include "proto/admin/word_list.h"
-#include "proto/budget.h"
-#include "proto/forecast.h"
-#include "proto/money.h"
-#include "proto/result.h"
-#include "proto/vault.h"
+#include "proto/message/result.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/forecast.h"
+#include "proto/rules/money.h"
+#include "proto/secret/address.h"
+#include "proto/secret/vault.h"
 
 #include <stdio.h>
 

@@ -8,8 +8,8 @@
 #include "proto/base/check.h"
 #include "proto/base/format.h"
 #include "proto/base/typed.h"
-#include "proto/text.h"
-#include "proto/wire.h"
+#include "proto/text/text.h"
+#include "proto/wire/wire.h"
 
 #include <stdio.h>
 

@@ -3,9 +3,9 @@
  */
 #include "proto/args/args.h"
 
-#include "proto/money.h"
-#include "proto/text.h"
-#include "proto/wire.h"
+#include "proto/rules/money.h"
+#include "proto/text/text.h"
+#include "proto/wire/wire.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -24,10 +24,10 @@
 #define HOLDFAST_PROTO_CLIENT_CLIENT_H
 
 #include "proto/base/random.h"
-#include "proto/command.h"
-#include "proto/envelope.h"
-#include "proto/query.h"
-#include "proto/result.h"
+#include "proto/message/command.h"
+#include "proto/message/envelope.h"
+#include "proto/message/query.h"
+#include "proto/message/result.h"
 
 #include <uv.h>
 

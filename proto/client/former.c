@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/former.h"
 
-#include "proto/text.h"
 #include "proto/text/plain.h"
+#include "proto/text/text.h"
 
 #include <string.h>
 

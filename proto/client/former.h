@@ -7,7 +7,7 @@
 #define HOLDFAST_PROTO_CLIENT_FORMER_H
 
 #include "proto/base/conf.h"
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #define FORMER_SECTION "retires"
 /* A retired node has this file in its data directory. Its line names the successor. */

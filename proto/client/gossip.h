@@ -13,9 +13,9 @@
 #ifndef HOLDFAST_PROTO_CLIENT_GOSSIP_H
 #define HOLDFAST_PROTO_CLIENT_GOSSIP_H
 
+#include "proto/base/types.h"
 #include "proto/client/roster.h"
 #include "proto/net/conn.h"
-#include "proto/types.h"
 
 enum {
     GOSSIP_EVERY_MS = 1000,

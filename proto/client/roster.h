@@ -13,8 +13,8 @@
 #ifndef HOLDFAST_PROTO_CLIENT_ROSTER_H
 #define HOLDFAST_PROTO_CLIENT_ROSTER_H
 
-#include "proto/bounds.h"
-#include "proto/wire.h"
+#include "proto/message/bounds.h"
+#include "proto/wire/wire.h"
 
 /* A full roster forgets the non-member that has been outside the cluster for the longest time. */
 enum { ROSTER_ROWS_MAX = 32 };

@@ -18,7 +18,7 @@
 #ifndef HOLDFAST_PROTO_HTTP_MEMORY_H
 #define HOLDFAST_PROTO_HTTP_MEMORY_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <sys/queue.h>
 

@@ -12,7 +12,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_ADDED_EDGES_H
 #define HOLDFAST_PROTO_MESSAGE_ADDED_EDGES_H
 
-#include "proto/command.h"
+#include "proto/message/command.h"
 
 #define ADDED_EDGE_PREFIX "added_edge/"
 

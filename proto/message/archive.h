@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_ARCHIVE_H
 #define HOLDFAST_PROTO_MESSAGE_ARCHIVE_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #define ARCHIVE_FACT_TROUBLE "archive_trouble"
 #define ARCHIVE_MARK_FILE "ARCHIVED" /* see ledger/store/archive_mark.h */

@@ -2,7 +2,7 @@
 #include "proto/message/attention.h"
 
 #include "proto/base/format.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,7 @@
 #include "proto/message/batches.h"
 
 #include "proto/base/bytes.h"
-#include "proto/command.h"
+#include "proto/message/command.h"
 
 PROTO_DEFINE(batch_group)
 PROTO_DEFINE(tier)

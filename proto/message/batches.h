@@ -77,7 +77,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_BATCHES_H
 #define HOLDFAST_PROTO_MESSAGE_BATCHES_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 #define PROTO_BATCH_METADATA "holdfast_hold"
 /* batch_open.create_us and batch_take.rest_us may be at most 4 hours. */
@@ -106,7 +106,7 @@ enum {
     PROTO_BATCH_DUE_ROWS = 64,
     /* A batch_row lists at most this many price tiers (input sizes above which another price
      * applies). The same maximum applies to the number of prices that one model has in the price
-     * catalogue (proto/price.h). */
+     * catalogue (proto/rules/price.h). */
     PROTO_MAX_tier = 64,
 };
 
@@ -309,7 +309,7 @@ PROTO_DECLARE(batch_store)
 PROTO_DECLARE(batch_use)
 
 /* ---- commands of an admin ---- */
-/* batch_set changes the org's batch settings that the mask `given` selects (proto/fields.h). For
+/* batch_set changes the org's batch settings that the mask `given` selects (proto/wire/fields.h). For
  * max_stored (in bytes) and max_requests, 0 means the default.
  *   MALFORMED          max_stored negative, or max_requests above PROTO_BATCH_REQUESTS_MAX
  *   FORBIDDEN          the sender is not the operator, and changes more than shared_list */

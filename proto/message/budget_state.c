@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/message/budget_state.h"
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 int64_t proto_budget_whole(const struct proto_budget_row *row)
 {

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The states of a budget, which ledger/core/budget_state.h decides.
+ * The states of a budget, which ledger/core/budget/budget_state.h decides.
  */
 #ifndef HOLDFAST_PROTO_MESSAGE_BUDGET_STATE_H
 #define HOLDFAST_PROTO_MESSAGE_BUDGET_STATE_H
 
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 /* X(number, name), the worst first. 0: the budget binds no call, or the node is too old to tell. */
 #define PROTO_BUDGET_STATES(X)                                                                     \
-    X(1, refusing) /* See ledger/core/refusing.h. */                                               \
+    X(1, refusing) /* See ledger/core/budget/refusing.h. */                                        \
     X(2, used_up)  /* The limit is spent. */                                                       \
     X(3, at_risk)  /* The forecast exceeds the limit. */                                           \
     X(4, low)      /* Most of the limit is spent, held or set aside. */                            \

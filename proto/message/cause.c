@@ -2,7 +2,7 @@
 #include "proto/message/cause.h"
 
 #include "proto/message/private_budget.h"
-#include "proto/result.h"
+#include "proto/message/result.h"
 
 PROTO_DEFINE(cause)
 

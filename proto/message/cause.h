@@ -12,7 +12,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_CAUSE_H
 #define HOLDFAST_PROTO_MESSAGE_CAUSE_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 /* These are the kinds of causes, as X(number, name). */
 #define PROTO_CAUSES(X) X(1, budget) X(2, limit) X(3, credit) X(4, guardrail)

@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_CEILING_H
 #define HOLDFAST_PROTO_MESSAGE_CEILING_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 #define PROTO_CEILINGS(X) X(0, standard) X(1, strict)
 #define X(number, name) PROTO_CEILING_##name = (number),

@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_CHILD_H
 #define HOLDFAST_PROTO_MESSAGE_CHILD_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 enum {
     PROTO_CHILD_DEPTH_MAX = 8,
@@ -67,7 +67,7 @@ bool proto_model_is_tool(struct proto_str model);
 
 /* child_create cuts a child of the sending key, and answers with the shape `cut`. `secret` is the
  * SHA-256 of the new key's text. The child ends after ttl_us, or with its parent. A sender that
- * repeats an `idempotency` gets the first child again. proto/command.h declares this message. */
+ * repeats an `idempotency` gets the first child again. proto/message/command.h declares this message. */
 #define PROTO_FIELDS_child_create(F)                                                               \
     F(SECRET, secret, 0)                                                                           \
     F(I64, ttl_us, 0)                                                                              \
@@ -92,7 +92,7 @@ PROTO_DECLARE(child_end)
  * `kept` is the part of `left` that is set aside for children. `open` counts the running calls.
  * `cut_short` counts the calls that were settled with the status 402 or 429.
  * `written_off` is as in budget_row.
- * proto/query.h declares this message. */
+ * proto/message/query.h declares this message. */
 #define PROTO_FIELDS_child_row(F)                                                                  \
     F(U64, child, 0)                                                                               \
     F(U64, parent, 0)                                                                              \

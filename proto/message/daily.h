@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_DAILY_H
 #define HOLDFAST_PROTO_MESSAGE_DAILY_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #define DAILY_FACT_BACKUP "backup_"
 #define DAILY_FACT_AUDITED "audited"

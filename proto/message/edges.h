@@ -9,7 +9,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_EDGES_H
 #define HOLDFAST_PROTO_MESSAGE_EDGES_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 enum {
     PROTO_EDGES_MAX = 256,             /* reports that the leader keeps */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/message/guard_offer.h"
 
-#include "proto/guardrail_chain.h"
+#include "proto/message/guardrail_chain.h"
 
 PROTO_DEFINE(guard_offer)
 

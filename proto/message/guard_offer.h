@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_GUARD_OFFER_H
 #define HOLDFAST_PROTO_MESSAGE_GUARD_OFFER_H
 
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 /* patterns: it has at least one pattern. moderators: the names of its moderators. */
 #define PROTO_FIELDS_guard_offer(F) F(BOOL, patterns, 0) F(LIST, moderators, allowed)

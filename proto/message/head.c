@@ -3,7 +3,7 @@
 
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 PROTO_DEFINE(head_row)
 

@@ -21,7 +21,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_HEAD_H
 #define HOLDFAST_PROTO_MESSAGE_HEAD_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 /* This row describes one head. `cluster` is the UUID with which the ledger was first created. Heads
  * are numbered from 1. The head covers the log entries from `first` to `last`, and was written at

@@ -9,8 +9,8 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_LONE_H
 #define HOLDFAST_PROTO_MESSAGE_LONE_H
 
-#include "proto/fields.h"
 #include "proto/message/daily.h"
+#include "proto/wire/fields.h"
 
 /* Reports hold these numbers as bits. The reporting keys are in the order of enum daily_account. */
 enum lone_setting {

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_MONTH_H
 #define HOLDFAST_PROTO_MESSAGE_MONTH_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 /* A billing month is identified by the number YYYYMM of the calendar month in which it begins. For
  * example, 202603 begins in March 2026. */

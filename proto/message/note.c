@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/message/note.h"
 
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 PROTO_DEFINE(note_row)
 

@@ -43,8 +43,8 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_NOTE_H
 #define HOLDFAST_PROTO_MESSAGE_NOTE_H
 
-#include "proto/access.h"
-#include "proto/fields.h"
+#include "proto/rules/access.h"
+#include "proto/wire/fields.h"
 
 enum { PROTO_NOTE_MAX = 1024 }; /* A note's text has at most this many bytes. */
 
@@ -97,7 +97,7 @@ PROTO_DECLARE(note_put)
 enum { PROTO_NOTES_ONE = 0x100 };
 
 /* This row describes a subject with its note. The fields from `cred` to `spent` are set only for an
- * API key, as in key_row (proto/query.h).
+ * API key, as in key_row (proto/message/query.h).
  *   text         is empty if the subject has no note.
  *   name         is the key's label or the team's name.
  *   blocked      says that the key, team or customer is blocked.
@@ -143,7 +143,7 @@ enum { PROTO_NOTES_ONE = 0x100 };
     F(U32, parallel, 0)                                                                            \
     F(LEVEL, access, PROTO_LEVEL_ACCESS)                                                           \
     F(STR, team_models, PROTO_LIST_MAX)
-/* PROTO_DECLARE(note_row) is in proto/query.h, because the list element `allowed` must be declared
+/* PROTO_DECLARE(note_row) is in proto/message/query.h, because the list element `allowed` must be declared
  * first. */
 
 #endif

@@ -7,7 +7,7 @@
  * are the credential and the org in a command's header.
  *
  * The ledger never sees an e-mail address or a person's name in clear text. The sender *seals*
- * (encrypts) both with the cluster's *vault key*, which the ledger does not have (proto/vault.h).
+ * (encrypts) both with the cluster's *vault key*, which the ledger does not have (proto/secret/vault.h).
  * Many commands share these fields:
  *   address  is the normalised e-mail address (address.h), sealed.
  *   person   is a keyed hash of the address, from vault_address_id. The ledger compares addresses
@@ -20,8 +20,8 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_PEOPLE_H
 #define HOLDFAST_PROTO_MESSAGE_PEOPLE_H
 
-#include "proto/access.h"
-#include "proto/fields.h"
+#include "proto/rules/access.h"
+#include "proto/wire/fields.h"
 
 enum {
     PROTO_ADDRESS_MAX = 254,
@@ -166,7 +166,7 @@ PROTO_DECLARE(invite_accept)
 
 /* ---- members ---- */
 /* member_set changes a member's settings. The bit mask `given` selects the fields to change
- * (proto/fields.h), and must not be 0.
+ * (proto/wire/fields.h), and must not be 0.
  *   detach_sso  removes the user's SSO identity.
  *   sign_out    ends all sessions of the user.
  *   models      is the user's list of allowed models (access.h). Users who try to change their own
@@ -246,7 +246,7 @@ PROTO_DECLARE(sessions_end)
  *                selects PROTO_KEY_DAYS.
  *   sso_only     forbids sign-in by password or by mailed link.
  *   models       is the org's own list of allowed models (access.h).
- *   budget_mails has members mailed about their own budgets (ledger/core/budget_mail.h).
+ *   budget_mails has members mailed about their own budgets (ledger/core/budget/budget_mail.h).
  *   members_see  is PROTO_SIGHT_all or PROTO_SIGHT_own, for the role member. 0 selects `all`. */
 #define PROTO_FIELDS_people_set(F)                                                                 \
     F(STR, title, PROTO_NAME_MAX)                                                                  \

@@ -5,8 +5,8 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_PRICE_SOURCE_H
 #define HOLDFAST_PROTO_MESSAGE_PRICE_SOURCE_H
 
-#include "proto/text.h"
 #include "proto/text/str.h"
+#include "proto/text/text.h"
 
 enum {
     /* With this `of`, the query `prices` gives only the names of the active rows whose prices were

@@ -9,7 +9,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_PRIVATE_BUDGET_H
 #define HOLDFAST_PROTO_MESSAGE_PRIVATE_BUDGET_H
 
-#include "proto/result.h"
+#include "proto/message/result.h"
 
 #define PROTO_SUBJECT_PRIVATE UINT32_MAX
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The messages for the providers that all edges share. The ledger stores them as one document with
- * numbered versions. Each version is sealed with a key that no node has (proto/providers_key.h).
+ * numbered versions. Each version is sealed with a key that no node has (proto/secret/providers_key.h).
  */
 #ifndef HOLDFAST_PROTO_MESSAGE_PROVIDERS_H
 #define HOLDFAST_PROTO_MESSAGE_PROVIDERS_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 enum {
     PROTO_PROVIDERS_TEXT_MAX = 48 * 1024,                       /* Bytes of a document. */

@@ -13,10 +13,10 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_PROVIDERS_AUDIT_H
 #define HOLDFAST_PROTO_MESSAGE_PROVIDERS_AUDIT_H
 
-#include "proto/query.h"
-#include "proto/text.h"
+#include "proto/message/query.h"
 #include "proto/text/plain.h"
 #include "proto/text/str.h"
+#include "proto/text/text.h"
 
 enum {
     /* With this `of` and no org, the query `audit` gives only the changes of providers, the latest

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Lets an org call a new model before the price catalogue lists it (F79). The model must be newer
- * than all priced models of its family (proto/family.h). The call is charged at a *provisional*
+ * than all priced models of its family (proto/models/family.h). The call is charged at a *provisional*
  * price: the price of the family's newest priced model, multiplied by PROTO_PROVISIONAL_FACTOR. The
  * *surplus* is the amount charged above the true price, and is refunded later. Three commands take
  * part:
@@ -16,7 +16,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_PROVISIONAL_H
 #define HOLDFAST_PROTO_MESSAGE_PROVISIONAL_H
 
-#include "proto/command.h"
+#include "proto/message/command.h"
 
 enum {
     PROTO_PROVISIONAL_FACTOR = 2,

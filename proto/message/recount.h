@@ -9,7 +9,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_RECOUNT_H
 #define HOLDFAST_PROTO_MESSAGE_RECOUNT_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 /* explained: what the store lists under the budget's former description.
  * room: the most that can stay beside the new amount. */

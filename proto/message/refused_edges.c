@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/message/refused_edges.h"
 
-#include "proto/envelope.h"
 #include "proto/message/attention.h"
+#include "proto/message/envelope.h"
 #include "proto/text/str.h"
 
 #include <stdio.h>

@@ -9,7 +9,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_RESTORES_H
 #define HOLDFAST_PROTO_MESSAGE_RESTORES_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #define RESTORES_FACT "restores"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a node knows about the cost of one more failure. Its status has a fact for each risk that is
- * there. proto/client/survey_risks.h judges them.
+ * there. proto/status/survey_risks.h judges them.
  *
  *   local_backup  No backup is known to be off the node's disk.
  *   missed_node   An edge cannot reach this other node, and so could not tell the leader. The text
@@ -14,7 +14,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_RISKS_H
 #define HOLDFAST_PROTO_MESSAGE_RISKS_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #define RISK_FACT_LOCAL_BACKUP "local_backup"
 #define RISK_FACT_MISSED_NODE "missed_node"

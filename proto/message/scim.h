@@ -5,7 +5,7 @@
  * The ledger keeps an *entry* (a SCIM record) for each of these users. The entry is stored under
  * the *member number*, which is the user's id within the org. The ledger cannot read the user's
  * SCIM attributes. The gateway encrypts or hashes them with the cluster's vault key
- * (proto/vault.h), and sends these fields:
+ * (proto/secret/vault.h), and sends these fields:
  *   profile      holds the encrypted attributes.
  *   user_name    is the keyed hash of the attribute userName, which is unique in the org.
  *   external_id  is the keyed hash of the attribute externalId, or all zero if there is none.

@@ -6,8 +6,8 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_TENTATIVE_H
 #define HOLDFAST_PROTO_MESSAGE_TENTATIVE_H
 
-#include "proto/budget.h"
-#include "proto/result.h"
+#include "proto/message/result.h"
+#include "proto/rules/budget.h"
 
 /* Returns what would be left if the running calls cost nothing. 0 if `r` is no refusal for money. */
 static inline __int128 proto_unspent(const struct proto_result *r)

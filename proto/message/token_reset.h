@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_TOKEN_RESET_H
 #define HOLDFAST_PROTO_MESSAGE_TOKEN_RESET_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #define PROTO_RESET_PURPOSE "holdfast token reset"
 

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_TRIES_H
 #define HOLDFAST_PROTO_MESSAGE_TRIES_H
 
-#include "proto/fields.h"
+#include "proto/wire/fields.h"
 
 /* X(number, name, phrase). The phrase follows a provider's name. The log holds the numbers. */
 #define PROTO_FAILURES(X)                                                                          \

@@ -10,7 +10,7 @@
 #ifndef HOLDFAST_PROTO_MESSAGE_TURNS_H
 #define HOLDFAST_PROTO_MESSAGE_TURNS_H
 
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 enum {
     PROTO_EDGES_TURNS = 3,   /* edges.h has the other values of `of`. */

@@ -4,7 +4,7 @@
 #include "proto/base/log.h"
 #include "proto/base/typed.h"
 #include "proto/net/pem.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <pthread.h>

@@ -2,10 +2,10 @@
 #include "proto/prices/change.h"
 
 #include "proto/base/random.h"
-#include "proto/money.h"
 #include "proto/prices/import.h"
-#include "proto/text.h"
+#include "proto/rules/money.h"
 #include "proto/text/plain.h"
+#include "proto/text/text.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_PROTO_PRICES_CHANGE_H
 #define HOLDFAST_PROTO_PRICES_CHANGE_H
 
-#include "proto/command.h"
+#include "proto/message/command.h"
 #include "proto/message/price_source.h"
 #include "proto/prices/prices.h"
 

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_PROTO_PRICES_CHOICE_H
 #define HOLDFAST_PROTO_PRICES_CHOICE_H
 
-#include "proto/price.h"
+#include "proto/rules/price.h"
 
 #define PRICES_AZURE "azure/"
 /* Catalogues have the other vendors' models at Azure under this prefix. */

@@ -7,7 +7,7 @@
 
 enum { ABSENT = -1 };
 
-/* The points of a row are sorted in this order (proto/price.h). */
+/* The points of a row are sorted in this order (proto/rules/price.h). */
 static int compare_places(const void *first, const void *second)
 {
     const struct proto_point *a = first, *b = second;

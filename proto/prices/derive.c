@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Derives the prices that a catalogue lacks. The ledger fills a gap with the nearest point that it
- * has (proto/price.h), and that is often the cheapest: the short price for a long call at priority.
+ * has (proto/rules/price.h), and that is often the cheapest: the short price for a long call at priority.
  *
  * So a row is spread out to a grid of tier x class x unit, and each empty cell gets a price: the
  * factors of its tier, its class and its unit multiply. Then the grid becomes points again. A cell

@@ -45,7 +45,7 @@ struct prices_doubt {
 
 /* Gives `row` a price for web searches if it has none. Without that price, calls that offer the
  * search tool would be refused. The price is copied from the newest model of the same family
- * (proto/family.h) in `active`, the catalogue now in use. Returns -E2BIG if `row` has no room for
+ * (proto/models/family.h) in `active`, the catalogue now in use. Returns -E2BIG if `row` has no room for
  * another price. */
 __attribute__((warn_unused_result)) int prices_inherit_search(struct proto_price *row,
                                                               const struct prices *active);

@@ -4,7 +4,7 @@
  */
 #include "proto/prices/edit.h"
 
-#include "proto/family.h"
+#include "proto/models/family.h"
 #include "proto/prices/import.h"
 
 #include <errno.h>

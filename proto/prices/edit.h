@@ -52,7 +52,7 @@ void prices_keep_units(struct proto_price *row, const struct proto_price *old);
 void prices_keep_classes(struct proto_price *row, const struct proto_price *old);
 
 /* Returns the row of the newest model in the family of `model`, or NULL. A family is a set of
- * models whose names differ only in version and date (proto/family.h). */
+ * models whose names differ only in version and date (proto/models/family.h). */
 const struct proto_price *prices_newest_like(const struct prices *p, const char *model);
 
 /* Returns the name without its option, so "m@fast" gives "m". A version, as in "m@20240229" or

@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_PROTO_PRICES_PRICES_H
 #define HOLDFAST_PROTO_PRICES_PRICES_H
 
-#include "proto/price.h"
+#include "proto/rules/price.h"
 
 enum {
     PRICES_FILE_MAX = 64 * 1024 * 1024, /* bytes of a catalogue file */

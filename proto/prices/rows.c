@@ -3,7 +3,7 @@
  */
 #include "proto/prices/import.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/text/each.h"
 
 #include <errno.h>

@@ -14,7 +14,7 @@
 
 #include "proto/base/format.h"
 #include "proto/base/typed.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/text/str.h"
 
 #include <errno.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The tables of schema.h. Their order is that of the manual's reference.
  */
-#include "proto/money.h"
-#include "proto/price.h"
 #include "proto/provider/schema.h"
+#include "proto/rules/money.h"
+#include "proto/rules/price.h"
 
 enum { HOUR_MS = 3600000, TIMEOUT_MAX_MS = 24 * HOUR_MS - 120000 };
 enum { BASE_URL_MAX = 2048 }; /* Path and query need the rest of the edge's FETCH_URL_MAX. */

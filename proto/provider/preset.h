@@ -9,7 +9,7 @@
 #ifndef HOLDFAST_PROTO_PROVIDER_PRESET_H
 #define HOLDFAST_PROTO_PROVIDER_PRESET_H
 
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 /* The names of the presets, except `other`. The operator gives the URL of those in NEEDS_URL. */
 /* clang-format off */

@@ -3,7 +3,7 @@
 
 #include "proto/base/check.h"
 #include "proto/base/str.h"
-#include "proto/price.h"
+#include "proto/rules/price.h"
 #include "proto/text/printed.h"
 
 #include <fnmatch.h>

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_PROTO_TEXT_PLAIN_H
 #define HOLDFAST_PROTO_TEXT_PLAIN_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* A normalised value has at most this many bytes, including its NUL. */
 enum { PROTO_PLAIN_MAX = 96 };

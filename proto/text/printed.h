@@ -8,8 +8,8 @@
 #ifndef HOLDFAST_PROTO_TEXT_PRINTED_H
 #define HOLDFAST_PROTO_TEXT_PRINTED_H
 
-#include "proto/money.h"
-#include "proto/text.h"
+#include "proto/rules/money.h"
+#include "proto/text/text.h"
 
 #include <stdarg.h>
 #include <stdio.h>

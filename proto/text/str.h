@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_PROTO_TEXT_STR_H
 #define HOLDFAST_PROTO_TEXT_STR_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <strings.h>
 

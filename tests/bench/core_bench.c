@@ -22,7 +22,7 @@
  * --rate: pairs a second of replicated time. With a low rate records die during the run.
  */
 #include "ledger/store/state_store.h"
-#include "proto/chain.h"
+#include "proto/wire/chain.h"
 #include "tests/bench/scenario.h"
 
 #include <errno.h>

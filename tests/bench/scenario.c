@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/bench/scenario.h"
 
-#include "proto/batch.h"
-#include "proto/budget.h"
+#include "proto/message/batch.h"
+#include "proto/rules/budget.h"
 
 #include <stdio.h>
 #include <stdlib.h>

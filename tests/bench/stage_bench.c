@@ -12,9 +12,9 @@
 #include "ledger/store/checksum.h"
 #include "ledger/store/log_store.h"
 #include "ledger/store/state_store.h"
-#include "proto/batch.h"
-#include "proto/chain.h"
-#include "proto/envelope.h"
+#include "proto/message/batch.h"
+#include "proto/message/envelope.h"
+#include "proto/wire/chain.h"
 #include "tests/bench/scenario.h"
 
 #include <errno.h>

@@ -7,7 +7,7 @@
 #include "tools/hold/direct.h"
 
 #include "proto/base/clock.h"
-#include "proto/key.h"
+#include "proto/secret/key.h"
 
 #include <poll.h>
 #include <stdio.h>

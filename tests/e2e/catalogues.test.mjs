@@ -47,7 +47,7 @@ const SHAPES = {
 const FALLBACK = { cache_read: 'input', cache_write: 'input', cache_write_1h: 'cache_write', reasoning: 'output' };
 const inputOf = (units) => units.input + (units.cache_read ?? 0) + (units.cache_write ?? 0) + (units.cache_write_1h ?? 0);
 
-/** Dollars at the standard class, by the rule of proto/price.h. */
+/** Dollars at the standard class, by the rule of proto/rules/price.h. */
 function ourCost(points, units) {
     const priceOf = (unit) => points.findLast((p) => p.class === 'standard' && p.unit === unit && inputOf(units) > p.above)
         ?.nanos_per_giga ?? (FALLBACK[unit] ? priceOf(FALLBACK[unit]) : 0);

@@ -21,7 +21,7 @@ function commandsForBoth(file) {
 test('every systemctl command that stops or restarts both programs names the edge first', () => {
     const files = execFileSync('git', ['grep', '-lI', 'systemctl', '--', ':!tests'], { cwd: root, encoding: 'utf8' }).trim().split('\n');
     const commands = files.flatMap((file) => commandsForBoth(file).map((command) => `${file}: ${command}`));
-    for (const file of ['docs/operate/three-machines.md', 'tools/ctl/host/units.c', 'proto/client/survey_lines.c']) {
+    for (const file of ['docs/operate/three-machines.md', 'tools/ctl/host/units.c', 'proto/status/survey_lines.c']) {
         assert.ok(commands.some((command) => command.startsWith(file)), `no command was found in ${file}`);
     }
     assert.deepEqual(commands.filter((command) => /: .*holdfast-ledger.*holdfast-edge/.test(command)), []);

@@ -31,7 +31,7 @@ test('F49_only_pages_on_upgrades_and_for_developers_name_levels_and_old_versions
         || (/feature level/i.test(line) && !/reference\/(commands|options|metrics)|glossary/.test(name));
     const found = ['README.md', ...pages].filter((name) => !/^docs\/(develop\/|operate\/(upgrade|migrate)|reference\/changelog)/.test(name))
         .flatMap((name) => text(name).split('\n').flatMap((line, at) => (offends(name, line) ? [`${name}:${at + 1}`] : [])));
-    assert.deepEqual(found, [], 'describe levels in proto/level.h, and required actions in docs/operate/upgrade-notes.md');
+    assert.deepEqual(found, [], 'describe levels in proto/wire/level.h, and required actions in docs/operate/upgrade-notes.md');
 });
 
 test('F49_the_navigation_has_every_page', () => {

@@ -13,7 +13,7 @@ import { CARDS } from './lib/stripe.mjs';
 import { chat, edgesReady, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const TOPUP_STUCK = 9; // in proto/alert.h
+const TOPUP_STUCK = 9; // in proto/rules/alert.h
 const shop = await startShop({ after }, { async prepare(cluster) {
     const conf = join(cluster.dir, 'edge-1.conf');
     await cluster.ctl('service', 'make', '--name', 'batches', '--rights', 'batches', '--out', join(cluster.dir, 'batches.token'));

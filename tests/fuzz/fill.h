@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * From a field list (proto/fields.h) to a message made of fuzz bytes, so that the targets behind
+ * From a field list (proto/wire/fields.h) to a message made of fuzz bytes, so that the targets behind
  * the decoders meet messages that decode. Ids, secrets and names come from small pools: a random
  * one would never be of anything that exists.
  */
@@ -7,9 +7,9 @@
 #define HOLDFAST_TESTS_FUZZ_FILL_H
 
 #include "proto/base/bytes.h"
-#include "proto/command.h"
-#include "proto/query.h"
-#include "proto/result.h"
+#include "proto/message/command.h"
+#include "proto/message/query.h"
+#include "proto/message/result.h"
 #include "tests/fuzz/fuzz.h"
 
 enum { FILL_POOL = 8 };

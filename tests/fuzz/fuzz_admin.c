@@ -3,7 +3,7 @@
  * its field. What is accepted is a message that a node can decode.
  */
 #include "proto/admin/lookup.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <stdio.h>

@@ -2,8 +2,8 @@
  * Decodes any bytes as a reply with results, a reply with a node's status, or a batch; the first
  * byte says which. What is accepted encodes to the same bytes.
  */
-#include "proto/batch.h"
-#include "proto/envelope.h"
+#include "proto/message/batch.h"
+#include "proto/message/envelope.h"
 #include "tests/fuzz/fuzz.h"
 
 static uint8_t out[PROTO_REQUEST_MAX];

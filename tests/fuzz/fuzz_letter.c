@@ -3,7 +3,7 @@
  * teams, each form stays whole: names break out of no field, no tag and no string.
  */
 #include "edge/courier/format.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 #include "tests/fuzz/fill.h"
 
 #include <yyjson.h>

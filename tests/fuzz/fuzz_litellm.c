@@ -3,7 +3,7 @@
  * within its bounds, a refusal can be sent as JSON, and dollars are never rounded up.
  */
 #include "edge/litellm/subject.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 #include "tests/fuzz/fuzz.h"
 
 static void check_dollars(yyjson_mut_doc *doc, const struct litellm_value *v)

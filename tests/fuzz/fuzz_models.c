@@ -4,7 +4,7 @@
  */
 #include "edge/mirror/listed.h"
 #include "proto/provider/own_server.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>

@@ -11,7 +11,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/client/client_state.h"
-#include "proto/client/survey.h"
+#include "proto/status/survey.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/fuzz/message_json.h"
 #include "tests/fuzz/wrap.h"

@@ -5,8 +5,8 @@
 
 #include "ledger/attention/edge_lines.h"
 #include "ledger/attention/lone_settings.h"
-#include "proto/health.h"
 #include "proto/message/attention.h"
+#include "proto/status/health.h"
 
 static void check_lines(const struct attention_list *list)
 {

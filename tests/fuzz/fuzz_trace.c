@@ -3,7 +3,7 @@
  * it was read, and a span with it fits.
  */
 #include "edge/trace/otlp.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tests/fuzz/fuzz.h"
 
 static void check(const char *field, const struct trace_parent *p)

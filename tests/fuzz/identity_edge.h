@@ -8,7 +8,7 @@
 #define HOLDFAST_TESTS_FUZZ_IDENTITY_EDGE_H
 
 #include "proto/http/request.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 #include "tests/fuzz/machine.h"
 
 extern const struct vault identity_vault;

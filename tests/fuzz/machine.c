@@ -2,7 +2,7 @@
 #include "tests/fuzz/machine.h"
 
 #include "ledger/core/refusals.h"
-#include "proto/key.h"
+#include "proto/secret/key.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/fuzz/large_blocks.h"
 

@@ -2,7 +2,7 @@
 #include "tests/fuzz/message_json.h"
 
 #include "proto/base/bytes.h"
-#include "proto/key.h"
+#include "proto/secret/key.h"
 #include "proto/text/each.h"
 
 #include <sys/param.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Builds the ledger's commands and queries from JSON objects, by the field lists of proto/fields.h.
+ * Builds the ledger's commands and queries from JSON objects, by the field lists of proto/wire/fields.h.
  * So a seed can be read, and keeps its meaning when a message gains a field.
  *
  *   {"do": "team_create", "cred": "operator", "org": 1, "name": "sales"}
@@ -15,8 +15,8 @@
 #ifndef HOLDFAST_TESTS_FUZZ_MESSAGE_JSON_H
 #define HOLDFAST_TESTS_FUZZ_MESSAGE_JSON_H
 
-#include "proto/command.h"
-#include "proto/query.h"
+#include "proto/message/command.h"
+#include "proto/message/query.h"
 
 #include <yyjson.h>
 

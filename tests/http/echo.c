@@ -17,11 +17,11 @@
  *   /hold              its body is held until /read or /refuse comes
  *   /short             body limit of 10 bytes, set in on_head
  */
+#include "proto/base/types.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
 #include "proto/http/server_tls.h"
-#include "proto/types.h"
 
 #include <stdio.h>
 #include <stdlib.h>

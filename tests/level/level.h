@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What old.c and next.c, linked instead of proto/level.c, have in common.
+ * What old.c and next.c, linked instead of proto/wire/level.c, have in common.
  */
 #ifndef HOLDFAST_TESTS_LEVEL_LEVEL_H
 #define HOLDFAST_TESTS_LEVEL_LEVEL_H
 
-#include "proto/command.h"
-#include "proto/level.h"
+#include "proto/message/command.h"
+#include "proto/wire/level.h"
 
 enum { LEVEL_OF_TRANSFER = PROTO_LEVEL_LATEST + 1 };
 

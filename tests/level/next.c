@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * proto/level.h for the program after old.c's.
+ * proto/wire/level.h for the program after old.c's.
  */
 #include "tests/level/level.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * proto/level.h for an older program. In this test, transfers of leadership come with the next level.
+ * proto/wire/level.h for an older program. In this test, transfers of leadership come with the next level.
  */
 #include "tests/level/level.h"
 

@@ -10,7 +10,7 @@ cd "$lint_root"
 for_stored_data=(
     ledger/core/ ledger/migrate/ ledger/store/ 'ledger/copy/(disk_machine|inspect)\.c'
     'ledger/node/(checkpoint|propose)\.c' 'ledger/server/threads\.c' tools/replay/
-    'proto/(level|command|fields)\.[ch]'
+    'proto/(wire/level|message/command|wire/fields)\.[ch]'
 )
 
 status=0
@@ -19,14 +19,14 @@ offence() {
     status=1
 }
 
-floor=$(sed -n 's/^ *PROTO_LEVEL_FLOOR = \([0-9]*\),.*/\1/p' proto/level.h)
-version=$(sed -n 's/^#define PROTO_FLOOR_VERSION "\(.*\)"/\1/p' proto/level.h)
+floor=$(sed -n 's/^ *PROTO_LEVEL_FLOOR = \([0-9]*\),.*/\1/p' proto/wire/level.h)
+version=$(sed -n 's/^#define PROTO_FLOOR_VERSION "\(.*\)"/\1/p' proto/wire/level.h)
 released=$(awk '/^[^#]/ { last = $2 " " $3 } END { print last }' tests/released/releases.txt)
 [ "$version $floor" = "$released" ] ||
-    offence "proto/level.h: the floor is '$version $floor', but the last release is '$released'"
+    offence "proto/wire/level.h: the floor is '$version $floor', but the last release is '$released'"
 
 old_names=$(awk -v floor="$floor" '$1 ~ /^PROTO_LEVEL_/ && $1 !~ /_(FLOOR|LATEST|MAX)$/ && $3 + 0 <= floor { print $1 }' \
-    proto/level.h | paste -sd '|')
+    proto/wire/level.h | paste -sd '|')
 mapfile -t sources < <(lint_files | grep -E '^(edge|ledger|proto|tools)/.*\.[ch]$' |
     grep -vE "^($(IFS='|' && echo "${for_stored_data[*]}"))")
 

@@ -101,7 +101,7 @@ fails spdx.sh 'tools/thing:1:'
 
 floor() { # floor VERSION LEVEL: a tree with that floor, whose last release is 0.2.0 with level 2
     fresh
-    plant proto/level.h '    PROTO_LEVEL_OLD = 2,' '    PROTO_LEVEL_NEW = 3,' "    PROTO_LEVEL_FLOOR = $2," \
+    plant proto/wire/level.h '    PROTO_LEVEL_OLD = 2,' '    PROTO_LEVEL_NEW = 3,' "    PROTO_LEVEL_FLOOR = $2," \
         "#define PROTO_FLOOR_VERSION \"$1\""
     plant tests/released/releases.txt 'abcdef1 0.2.0 2'
     plant ledger/core/rule.c 'if (level < PROTO_LEVEL_OLD)'

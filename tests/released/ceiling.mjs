@@ -8,7 +8,7 @@ import { makeChild } from './agents.mjs';
 import { CENT, HOUR_US, hold, release, reserve, settle } from './holds.mjs';
 import { signIn } from './leads.mjs';
 
-const RESERVE_GROWS = 4, COST_HOLD = 3; // proto/command.h
+const RESERVE_GROWS = 4, COST_HOLD = 3; // proto/message/command.h
 
 /** The commands whose output is saved in fixture.json, as pairs of an org and a command. */
 export const CEILING_READS = ['limit list', 'child list', 'hold list', 'member list', 'invite list --all', 'alert list',

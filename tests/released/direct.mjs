@@ -22,7 +22,7 @@ export class Direct {
             { input: execFileSync('git', ['-C', root, 'archive', release, 'proto', 'tests/e2e/lib'], { maxBuffer: 1 << 26 }) });
         const direct = Object.assign(new Direct(), { cluster, clock });
         direct.lib = await import(join(source, 'tests/e2e/lib/wire.mjs'));
-        direct.headers = globSync(join(source, 'proto/{,message/}*.h')).map((path) => readFileSync(path, 'utf8')).join('');
+        direct.headers = globSync(join(source, 'proto/{,wire/,rules/,message/}*.h')).map((path) => readFileSync(path, 'utf8')).join('');
         direct.kinds = direct.numbers('PROTO_COMMANDS');
         direct.codes = direct.numbers('PROTO_CODES');
         return direct;
@@ -43,7 +43,7 @@ export class Direct {
     /** Fields that the release lacks are left out. Those that are not given are 0 or empty. */
     #message(name, given) {
         const rows = this.#rows(`PROTO_FIELDS_${name}`);
-        // A message ends with the last level of which it has a field (proto/fields.h).
+        // A message ends with the last level of which it has a field (proto/wire/fields.h).
         const end = rows.findIndex(([type], i) => type === 'LEVEL' && !rows.slice(i).some(([, field]) => given[field]));
         return rows.slice(0, end < 0 ? rows.length : end).filter(([type]) => type !== 'LEVEL').map(([type, field, element]) => {
             const value = given[field];

@@ -7,16 +7,16 @@
 #include "ledger/core/migration.h"
 #include "ledger/core/record.h"
 #include "ledger/usage/fact.h"
-#include "proto/alert_share.h"
-#include "proto/batch.h"
-#include "proto/envelope.h"
+#include "proto/message/batch.h"
+#include "proto/message/envelope.h"
 #include "proto/message/guard_offer.h"
 #include "proto/message/lone.h"
+#include "proto/message/query.h"
 #include "proto/message/recount.h"
+#include "proto/message/result.h"
+#include "proto/message/role.h"
 #include "proto/message/turns.h"
-#include "proto/query.h"
-#include "proto/result.h"
-#include "proto/role.h"
+#include "proto/rules/alert_share.h"
 
 #include <stdio.h>
 

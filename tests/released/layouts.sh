@@ -15,12 +15,12 @@ case ${1-} in --print | --release) mode=$1 && shift ;; esac
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-messages=$(sed -n 's/^PROTO_DECLARE(\(.*\))$/X(\1)/p' proto/*.h proto/message/*.h \
+messages=$(sed -n 's/^PROTO_DECLARE(\(.*\))$/X(\1)/p' proto/{wire,rules,message}/*.h \
     ledger/copy/seed_messages.h | xargs)
 records=$(sed -n 's/^struct .*\(core_[a-z_]*\) {.*/\1/p' ledger/core/record*.h |
     grep -vx 'core_key\|core_table_facts' | xargs)
 "${CC:-cc}" -std=gnu2x -I. "$@" -g -fno-eliminate-unused-debug-types "-DMESSAGES=$messages" \
-    -o "$work/layouts" "$here/layouts.c" proto/level.c
+    -o "$work/layouts" "$here/layouts.c" proto/wire/level.c
 "$work/layouts" >"$work/lists"
 latest=$(sed -n 's/^latest //p' "$work/lists")
 grep -v '^latest \|^grown ' "$work/lists" >"$work/today"

@@ -6,7 +6,7 @@
 #include "ledger/raft/configuration.h"
 #include "ledger/store/data_dir.h"
 #include "proto/base/check.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 #include <limits.h>
 #include <stdio.h>

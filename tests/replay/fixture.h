@@ -7,7 +7,7 @@
 #ifndef HOLDFAST_TESTS_REPLAY_FIXTURE_H
 #define HOLDFAST_TESTS_REPLAY_FIXTURE_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum { FIXTURE_BACKUPS = 4 };
 

@@ -3,7 +3,7 @@
  * holdfast-replay on. With many rounds it is large enough to measure the speed. PER_DAY rounds then
  * take a day, and the backups DIR.0 and DIR.1 are taken before and after the last day.
  */
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tests/replay/fixture.h"
 
 #include <inttypes.h>

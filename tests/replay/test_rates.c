@@ -3,7 +3,7 @@
  */
 #include "tools/replay/rates.h"
 
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -3,7 +3,7 @@
  * folder to work in.
  */
 #include "ledger/store/archive.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tests/replay/rig.h"
 
 #include <errno.h>

@@ -10,7 +10,7 @@
 #include "ledger/core/billing/billing.h"
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 #include "tests/sim/campaign.h"
 #include "tests/sim/command.h"
 #include "tests/sim/secrets.h"

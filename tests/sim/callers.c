@@ -5,10 +5,10 @@
  */
 #include "tests/sim/world.h"
 
-#include "proto/alert.h"
 #include "proto/base/check.h"
-#include "proto/budget.h"
-#include "proto/envelope.h"
+#include "proto/message/envelope.h"
+#include "proto/rules/alert.h"
+#include "proto/rules/budget.h"
 
 #include <stdio.h>
 #include <stdlib.h>

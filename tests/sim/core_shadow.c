@@ -15,9 +15,9 @@
  */
 #include "books.h"
 #include "campaign.h"
-#include "ledger/core/budget_member.h"
+#include "ledger/core/budget/budget_member.h"
 #include "ledger/core/record.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "shadow_children.h"
 #include "shadow_world.h"
 #include "shadow_restores.h"

@@ -7,7 +7,7 @@
 #include "ledger/core/state.h"
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 #include "tests/sim/secrets.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
  */
 #include "tests/sim/money_sim.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "tests/sim/command.h"
 
 #include <malloc.h>

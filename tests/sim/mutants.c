@@ -11,8 +11,9 @@
 #include "ledger/copy/seed_digest.h"
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
-#include "ledger/core/budget_check.h"
-#include "ledger/core/budget_write.h"
+#include "ledger/core/budget/budget_check.h"
+#include "ledger/core/budget/budget_write.h"
+#include "ledger/core/budget/threshold.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/expire.h"
 #include "ledger/core/hold.h"
@@ -21,14 +22,13 @@
 #include "ledger/core/overrun.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/rules.h"
-#include "ledger/core/threshold.h"
 #include "ledger/core/upgrade.h"
 #include "ledger/node/admission.h"
 #include "ledger/node/answer.h"
 #include "ledger/raft/engine_heap.h"
 #include "ledger/raft/pump_state.h"
-#include "proto/level.h"
-#include "proto/reshape.h"
+#include "proto/message/reshape.h"
+#include "proto/wire/level.h"
 
 #include <stdlib.h>
 

@@ -20,7 +20,7 @@
 #include "ledger/core/month.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/people/user.h"
-#include "proto/forecast.h"
+#include "proto/rules/forecast.h"
 
 #define BUGS(X)                                                                                    \
     X(intent_credited_twice, "a payment is credited although a deposit has used its intent")       \

@@ -10,9 +10,9 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/apikey.h"
-#include "ledger/core/budget_check.h"
-#include "ledger/core/budget_count.h"
-#include "ledger/core/budget_member.h"
+#include "ledger/core/budget/budget_check.h"
+#include "ledger/core/budget/budget_count.h"
+#include "ledger/core/budget/budget_member.h"
 #include "ledger/core/execute.h"
 #include "ledger/core/login.h"
 #include "ledger/core/people/attempt.h"

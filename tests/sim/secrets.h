@@ -7,7 +7,7 @@
 #ifndef HOLDFAST_TESTS_SIM_SECRETS_H
 #define HOLDFAST_TESTS_SIM_SECRETS_H
 
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 enum { SECRETS = 1 << 16, SECRET_FIRST_LOGIN = 32000 };
 

@@ -7,8 +7,8 @@
 #define HOLDFAST_TESTS_SIM_SHADOW_H
 
 #include "ledger/core/core.h"
-#include "proto/budget.h"
-#include "proto/price.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/price.h"
 #include "tests/sim/shadow_access.h"
 #include "tests/sim/shadow_batches.h"
 #include "tests/sim/shadow_providers.h"

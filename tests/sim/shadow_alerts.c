@@ -6,7 +6,7 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's forecasts (proto/forecast.h, ledger/core/forecast.h), as far as the alert needs them.
+ * The shadow's forecasts (proto/rules/forecast.h, ledger/core/budget/forecast.h), as far as the alert needs them.
  */
 #include "shadow.h"
 

@@ -4,7 +4,7 @@
  */
 #include "shadow.h"
 
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <stdlib.h>
 

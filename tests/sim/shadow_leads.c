@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/sim/shadow_leads.h"
 
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 static uint32_t team_of(const struct shadow_org *o, uint32_t user)
 {

@@ -3,7 +3,7 @@
  */
 #include "shadow_world.h"
 
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 static struct proto_hash code(uint64_t n)
 {

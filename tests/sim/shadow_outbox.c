@@ -7,7 +7,7 @@
 #include "shadow_leads.h"
 
 #include "ledger/core/record.h"
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 #include <stdio.h>
 #include <stdlib.h>

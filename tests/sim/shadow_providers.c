@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "shadow_providers.h"
 
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 #include "shadow.h"
 
 #include <stdlib.h>

@@ -5,8 +5,8 @@
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_PROVIDERS_H
 #define HOLDFAST_TESTS_SIM_SHADOW_PROVIDERS_H
 
-#include "proto/command.h"
-#include "proto/result.h"
+#include "proto/message/command.h"
+#include "proto/message/result.h"
 
 enum { SHADOW_DOCUMENTS = 200 };
 

@@ -3,7 +3,7 @@
  */
 #include "tests/sim/shadow_leads.h"
 
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 #include <stdlib.h>
 

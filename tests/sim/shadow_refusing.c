@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's streaks of refusals (ledger/core/refusing.h). No run fills the list of a `*` budget.
+ * The shadow's streaks of refusals (ledger/core/budget/refusing.h). No run fills the list of a `*` budget.
  */
 #include "shadow.h"
 

@@ -6,7 +6,7 @@
 
 #include "ledger/node/clock_guard.h"
 #include "proto/base/check.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <inttypes.h>
 #include <stdarg.h>

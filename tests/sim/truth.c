@@ -10,11 +10,11 @@
 
 #include "ledger/core/restores.h"
 #include "proto/base/check.h"
-#include "proto/batch.h"
-#include "proto/budget.h"
-#include "proto/hash.h"
-#include "proto/level.h"
+#include "proto/message/batch.h"
 #include "proto/message/private_budget.h"
+#include "proto/rules/budget.h"
+#include "proto/wire/hash.h"
+#include "proto/wire/level.h"
 
 #include <errno.h>
 #include <inttypes.h>

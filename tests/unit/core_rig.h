@@ -8,8 +8,8 @@
 
 #include "ledger/core/core.h"
 #include "proto/base/bytes.h"
-#include "proto/budget.h"
-#include "proto/price.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/price.h"
 #include "tests/unit/record_map.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
  * F47: the table of admin operations: its rows are whole, and its reader says what is wrong.
  */
 #include "proto/admin/admin.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

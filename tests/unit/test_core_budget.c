@@ -3,7 +3,7 @@
  */
 #include "core_rig.h"
 #include "ledger/core/record.h"
-#include "proto/window.h"
+#include "proto/rules/window.h"
 
 static void F12_the_tightest_budget_refuses_and_is_named(void **state)
 {

@@ -4,7 +4,7 @@
  * a call is refused exactly if such a budget has no room.
  */
 #include "core_rig.h"
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_check.h"
 
 enum { SEEDS = 40, STEPS = 400, MEMBERS = 2, PLACES = 6, FIRST_SECRET = 200 };
 

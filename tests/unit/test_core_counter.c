@@ -3,7 +3,7 @@
  */
 #include "core_rig.h"
 #include "ledger/core/record.h"
-#include "proto/window.h"
+#include "proto/rules/window.h"
 
 static void F13_counters_reset_and_a_hold_stays_in_its_window(void **state)
 {

@@ -3,7 +3,7 @@
  */
 #include "core_rig.h"
 #include "ledger/core/record.h"
-#include "proto/window.h"
+#include "proto/rules/window.h"
 
 /* ---- modes (F16) ---- */
 static struct proto_command mode_command(struct rig *g, unsigned scope, unsigned mode, int64_t soft,

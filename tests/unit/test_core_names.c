@@ -3,7 +3,7 @@
  */
 #include "core_rig.h"
 #include "ledger/core/record.h"
-#include "proto/window.h"
+#include "proto/rules/window.h"
 
 static void F15_one_rule_one_counter_for_each(void **state)
 {

@@ -4,7 +4,7 @@
  */
 #include "core_rig.h"
 
-#include "proto/chain.h"
+#include "proto/wire/chain.h"
 
 static uint8_t answer[PROTO_ANSWER_MAX];
 static struct proto_answer ask_result;

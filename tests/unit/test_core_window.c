@@ -2,8 +2,8 @@
  * F13: budget windows against known dates.
  */
 #include "core_rig.h"
-#include "proto/window.h"
-#include "proto/zone.h"
+#include "proto/rules/window.h"
+#include "proto/rules/zone.h"
 
 static int64_t at(const char *text)
 {

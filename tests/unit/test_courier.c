@@ -6,8 +6,8 @@
 #include "edge/courier/format.h"
 #include "edge/courier/verdict.h"
 #include "proto/base/random.h"
-#include "proto/budget.h"
-#include "proto/vault.h"
+#include "proto/rules/budget.h"
+#include "proto/secret/vault.h"
 
 #include <arpa/inet.h>
 #include <setjmp.h>

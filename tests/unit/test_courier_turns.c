@@ -3,7 +3,7 @@
  */
 #include "edge/courier/turns.h"
 
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

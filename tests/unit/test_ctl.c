@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * F47: the examples of holdfastctl's help, the JSON that machines read, and the files of init.
  */
-#include "proto/key.h"
+#include "proto/secret/key.h"
 #include "tools/ctl/init.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
  * When a disk is short, when new work is refused, and who leads instead.
  */
 #include "ledger/node/disk_space.h"
-#include "proto/command.h"
+#include "proto/message/command.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -5,9 +5,9 @@
 #include "edge/translate/failure.h"
 #include "edge/dialect/openai.h"
 #include "edge/stage/stage.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 #include "proto/message/private_budget.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -9,7 +9,7 @@
 #include "ledger/store/env_pages.h"
 #include "ledger/store/flipped_bits.h"
 #include "ledger/store/log_damage.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 #include "tests/unit/store_tmp.h"
 
 #include <errno.h>

@@ -3,10 +3,10 @@
  * `test_family CATALOGUE` prints that figure for any catalogue, with each model that is not covered.
  */
 #include "data_sets.h"
-#include "proto/budget.h"
-#include "proto/family.h"
 #include "proto/message/provisional.h"
+#include "proto/models/family.h"
 #include "proto/prices/edit.h"
+#include "proto/rules/budget.h"
 
 #include <fnmatch.h>
 #include <setjmp.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The method of forecasts at its bounds (F70). tests/e2e/forecast.test.mjs has the usual cases.
  */
-#include "proto/budget.h"
-#include "proto/forecast.h"
-#include "proto/money.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/forecast.h"
+#include "proto/rules/money.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -11,7 +11,7 @@
 #include "ledger/store/env.h"
 #include "ledger/store/files.h"
 #include "ledger/usage/spool.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tests/replay/fixture.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
  * When a provider counts as failing for an alert, and when a disk will soon be full.
  */
 #include "ledger/node/disk_space.h"
-#include "proto/health.h"
+#include "proto/status/health.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Which connection a full server closes. tests/http/behaviour.test.mjs tries this with sockets.
  */
+#include "proto/base/types.h"
 #include "proto/http/connection.h"
 #include "proto/http/places.h"
-#include "proto/types.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -10,11 +10,11 @@
 
 #include <cmocka.h>
 
+#include "proto/base/types.h"
 #include "proto/http/places.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
-#include "proto/types.h"
 
 #include <errno.h>
 #include <fcntl.h>

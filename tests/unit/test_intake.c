@@ -4,7 +4,7 @@
  */
 #include "ledger/node/intake.h"
 #include "proto/client/client.h"
-#include "proto/command.h"
+#include "proto/message/command.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

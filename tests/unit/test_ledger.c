@@ -4,8 +4,8 @@
 #include "ledger/core/core.h"
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
-#include "proto/batch.h"
 #include "proto/client/client.h"
+#include "proto/message/batch.h"
 
 #include <errno.h>
 #include <pthread.h>

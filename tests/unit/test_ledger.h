@@ -8,12 +8,12 @@
 #ifndef HOLDFAST_TESTS_UNIT_TEST_LEDGER_H
 #define HOLDFAST_TESTS_UNIT_TEST_LEDGER_H
 
-#include "proto/budget.h"
-#include "proto/command.h"
-#include "proto/key.h"
-#include "proto/price.h"
-#include "proto/query.h"
-#include "proto/result.h"
+#include "proto/message/command.h"
+#include "proto/message/query.h"
+#include "proto/message/result.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/price.h"
+#include "proto/secret/key.h"
 
 enum test_ledger_mode {
     TEST_LEDGER_WORKS,

@@ -11,7 +11,7 @@
 #include "ledger/store/env.h"
 #include "ledger/store/log_thread.h"
 #include "proto/base/bytes.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 #include "tests/unit/store_tmp.h"
 
 #include <dirent.h>

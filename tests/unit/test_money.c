@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Money and prices: exact text, checked arithmetic, one rounding (F2, F8).
  */
-#include "proto/money.h"
-#include "proto/price.h"
+#include "proto/rules/money.h"
+#include "proto/rules/price.h"
 
 #include <errno.h>
 #include <setjmp.h>

@@ -12,7 +12,7 @@
 #include "ledger/node/propose.h"
 #include "ledger/node/trim.h"
 #include "ledger/raft/message.h"
-#include "proto/envelope.h"
+#include "proto/message/envelope.h"
 
 enum { SELF = 1, PEER = 2, SENT_MAX = 64 };
 

@@ -5,9 +5,9 @@
 #include "data_sets.h"
 #include "edge/dialect/json.h"
 #include "edge/dialect/usage.h"
-#include "proto/money.h"
 #include "proto/prices/edit.h"
 #include "proto/prices/import.h"
+#include "proto/rules/money.h"
 #include "tests/unit/genai_match.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
  * The table of profiles that workers share, its bytes in a file, and a provider's default tier.
  */
 #include "edge/cost/profile_format.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 #include <pthread.h>
 #include <setjmp.h>

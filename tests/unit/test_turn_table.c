@@ -2,7 +2,7 @@
  * The leader's table of turn notes (F106).
  */
 #include "ledger/attention/turn_table.h"
-#include "proto/codes.h"
+#include "proto/message/codes.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -5,7 +5,7 @@
 #include "proto/admin/word_list.h"
 #include "proto/base/check.h"
 #include "proto/base/conf.h"
-#include "proto/guardrail.h"
+#include "proto/rules/guardrail.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -2,14 +2,14 @@
  * The codecs. Every byte string is refused with a cause, or decodes to a message whose encoding is
  * the same byte string. F6 needs this: one command has one digest.
  */
-#include "proto/batch.h"
-#include "proto/chain.h"
-#include "proto/command.h"
-#include "proto/envelope.h"
-#include "proto/key.h"
-#include "proto/query.h"
-#include "proto/reshape.h"
-#include "proto/result.h"
+#include "proto/message/batch.h"
+#include "proto/message/command.h"
+#include "proto/message/envelope.h"
+#include "proto/message/query.h"
+#include "proto/message/reshape.h"
+#include "proto/message/result.h"
+#include "proto/secret/key.h"
+#include "proto/wire/chain.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

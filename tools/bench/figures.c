@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/bench/figures.h"
 
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <curl/curl.h>
 #include <inttypes.h>

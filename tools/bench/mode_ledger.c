@@ -6,7 +6,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/typed.h"
 #include "proto/client/ctl_conf.h"
-#include "proto/key.h"
+#include "proto/secret/key.h"
 #include "tools/bench/cycle.h"
 
 #include <errno.h>

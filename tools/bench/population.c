@@ -4,8 +4,8 @@
  */
 #include "tools/bench/population.h"
 
-#include "proto/budget.h"
-#include "proto/hash.h"
+#include "proto/rules/budget.h"
+#include "proto/wire/hash.h"
 #include "tools/bench/crew.h"
 
 #include <stdio.h>

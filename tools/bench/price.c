@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Finds the price of the load's model in the active catalogue, or imports one if there is none.
  */
-#include "proto/row.h"
+#include "proto/message/row.h"
 #include "tools/bench/crew.h"
 #include "tools/bench/population.h"
 

@@ -3,7 +3,7 @@
 
 #include "proto/base/typed.h"
 #include "proto/net/revoked.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
  */
 #include "tools/ctl/init.h"
 
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 #include "tools/certs/store.h"
 #include "tools/ctl/host/reach.h"
 

@@ -4,7 +4,7 @@
 #include "tools/ctl/price/price.h"
 
 #include "proto/admin/price.h"
-#include "proto/openrouter_row.h"
+#include "proto/models/openrouter_row.h"
 #include "tools/ctl/price/surplus.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_INIT_H
 #define HOLDFAST_TOOLS_CTL_INIT_H
 
-#include "proto/key.h"
+#include "proto/secret/key.h"
 #include "tools/certs/layout.h"
 #include "tools/ctl/ctl.h"
 

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_NODES_H
 #define HOLDFAST_TOOLS_CTL_NODES_H
 
-#include "proto/client/survey.h"
+#include "proto/status/survey.h"
 #include "tools/ctl/ctl.h"
 
 /* Fills nodes in the order of c->ledger.cluster. That list is rewritten: it gets the current nodes

@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_NOTICE_H
 #define HOLDFAST_TOOLS_CTL_NOTICE_H
 
-#include "proto/command.h"
+#include "proto/message/command.h"
 
 #include <yyjson.h>
 

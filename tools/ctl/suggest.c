@@ -6,7 +6,7 @@
 #include "proto/base/terminal.h"
 #include "proto/text/printed.h"
 #include "proto/text/str.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <ctype.h>
 #include <stdio.h>

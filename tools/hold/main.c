@@ -12,8 +12,8 @@
 #include "proto/base/log.h"
 #include "proto/base/typed.h"
 #include "proto/client/ctl_conf.h"
-#include "proto/key.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
+#include "proto/secret/key.h"
 #include "proto/text/printed.h"
 
 #include <err.h>

@@ -3,7 +3,7 @@
  */
 #include "tools/mock/mock.h"
 
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tools/mock/strict.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
  * How a provider works on one call with --generate. All random values come from the request's id
  * and --seed, so the same call gets the same answer in every run.
  */
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 #include "tools/mock/mock.h"
 
 #include <string.h>

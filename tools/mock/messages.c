@@ -3,7 +3,7 @@
  * text, then there is an event for each token, then one that ends the text and tells the usage, and
  * the last one.
  */
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tools/mock/mock.h"
 
 static const char *stop_reason(const struct mock_ask *ask)

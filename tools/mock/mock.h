@@ -80,7 +80,7 @@
 #include "proto/base/log.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #include <stdatomic.h>
 #include <stdbool.h>

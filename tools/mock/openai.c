@@ -3,7 +3,7 @@
  * less than to build documents.
  */
 #include "proto/base/clock.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tools/mock/mock.h"
 
 #include <sodium/utils.h>

@@ -8,8 +8,8 @@
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/http/request.h"
-#include "proto/text.h"
 #include "proto/text/printed.h"
+#include "proto/text/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

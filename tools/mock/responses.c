@@ -2,7 +2,7 @@
  * Answers and events in the shapes of OpenAI's responses. Event 0 begins the response and its text,
  * then there is an event for each token, and one that ends them all.
  */
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tools/mock/mock.h"
 
 #include <string.h>

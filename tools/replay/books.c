@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/books.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #include <search.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/compare.h"
 
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 #include "tools/replay/digest.h"
 #include "tools/replay/execute.h"
 

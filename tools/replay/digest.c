@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/digest.h"
 
-#include "proto/hash_many.h"
+#include "proto/wire/hash_many.h"
 
 struct digest {
     struct proto_sha256 hash;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/dump.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/base/terminal.h"
 #include "proto/text/printed.h"
 

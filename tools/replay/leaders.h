@@ -13,7 +13,7 @@
 #ifndef HOLDFAST_TOOLS_REPLAY_LEADERS_H
 #define HOLDFAST_TOOLS_REPLAY_LEADERS_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 enum { REPLAY_LEADERS_MAX = 16 }; /* one more is a mismatch */
 

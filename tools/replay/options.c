@@ -3,7 +3,7 @@
 
 #include "ledger/migrate/old_machine.h"
 #include "ledger/usage/fact.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -20,8 +20,8 @@
 #ifndef HOLDFAST_TOOLS_REPLAY_PROOF_H
 #define HOLDFAST_TOOLS_REPLAY_PROOF_H
 
-#include "proto/command.h"
-#include "proto/result.h"
+#include "proto/message/command.h"
+#include "proto/message/result.h"
 
 enum {
     /* This size in bytes is enough for any command that ends a call. */

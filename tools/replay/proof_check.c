@@ -4,8 +4,8 @@
  */
 #include "tools/replay/proof.h"
 
-#include "proto/chain.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
+#include "proto/wire/chain.h"
 
 #include <stdio.h>
 

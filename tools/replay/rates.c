@@ -3,9 +3,9 @@
 
 #include "ledger/core/limit.h"
 #include "proto/base/buf.h"
-#include "proto/budget.h"
 #include "proto/message/release_reason.h"
-#include "proto/rate_limit.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/rate_limit.h"
 
 #include <search.h>
 #include <stdlib.h>
@@ -24,7 +24,7 @@ struct whose {
 
 struct values {
     uint32_t rpm, tpm, parallel;
-    uint32_t inherits; /* see proto/rate_limit.h */
+    uint32_t inherits; /* see proto/rules/rate_limit.h */
 };
 
 struct tally {

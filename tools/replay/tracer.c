@@ -3,7 +3,7 @@
 
 #include "ledger/usage/fact.h"
 #include "proto/base/check.h"
-#include "proto/chain.h"
+#include "proto/wire/chain.h"
 
 /* Callers choose the ids of their holds. So one belongs to the org that has used it first. */
 static bool is_ours(const struct tracer *t, const struct proto_uuid *org,

@@ -7,7 +7,7 @@
  */
 #include "tools/run/run.h"
 
-#include "proto/codes.h"
+#include "proto/message/codes.h"
 #include "proto/text/each.h"
 
 #include <err.h>

@@ -6,7 +6,7 @@
 #include "proto/base/random.h"
 #include "proto/base/terminal.h"
 #include "proto/base/typed.h"
-#include "proto/command.h"
+#include "proto/message/command.h"
 #include "tools/hold/job.h"
 
 #include <err.h>

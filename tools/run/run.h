@@ -11,7 +11,7 @@
 #define HOLDFAST_TOOLS_RUN_RUN_H
 
 #include "proto/args/args.h"
-#include "proto/child_key.h"
+#include "proto/secret/child_key.h"
 #include "tools/request/request.h"
 
 #include <limits.h>

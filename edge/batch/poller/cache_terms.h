@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_POLLER_CACHE_TERMS_H
 #define HOLDFAST_EDGE_POLLER_CACHE_TERMS_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* These numbers stand in the ids of files. One line with a long cache decides for its batch. */
 enum batch_cache {

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_POLLER_REMOTE_H
 #define HOLDFAST_EDGE_POLLER_REMOTE_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 #include <yyjson.h>
 

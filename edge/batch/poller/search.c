@@ -14,7 +14,7 @@
  */
 #include "edge/batch/poller/job.h"
 
-#include "proto/row.h"
+#include "proto/message/row.h"
 
 #include <stdio.h>
 

@@ -2,7 +2,7 @@
 #include "edge/exchange/reserve/lease.h"
 
 #include "edge/money/grow.h"
-#include "proto/lease.h"
+#include "proto/rules/lease.h"
 
 enum {
     TRY_MS = 10000,  /* The edge waits this long for the ledger's answer. */

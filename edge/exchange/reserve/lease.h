@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Renews the lease of a long call, so that limits on parallel calls go on counting it (F88,
- * proto/lease.h). The ledger says which holds have a lease. Every extend renews it, so a short call
+ * proto/rules/lease.h). The ledger says which holds have a lease. Every extend renews it, so a short call
  * or a growing stream needs no further command. A failed renewal never ends a call.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_RESERVE_LEASE_H

@@ -4,7 +4,7 @@
 #include "edge/dialect/allowed.h"
 #include "edge/hold/refusal.h"
 #include "edge/money/others.h"
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 
 #include <sys/param.h>
 
@@ -39,7 +39,7 @@ bool exchange_may_use_others(const struct edge_try *t, const struct proto_identi
     return !parts->has_advisor || may_use(t, who, parts->advisor, "tools", e);
 }
 
-/* ---- their budgets (ledger/core/budget_others.h) ---- */
+/* ---- their budgets (ledger/core/budget/budget_others.h) ---- */
 
 /* `model` is "" if the provider chooses it. */
 static void list_possible(const struct edge_try *t, struct proto_writer *w, const char *model,

@@ -8,7 +8,7 @@
 #include "edge/exchange/reserve/strict_limit.h"
 
 #include "proto/base/bytes.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 enum { STRICT_MS = 600000 }; /* A worker remembers a refusal for this time. */
 

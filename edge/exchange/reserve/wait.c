@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/reserve/wait.h"
 
-#include "proto/budget.h"
 #include "proto/message/private_budget.h"
+#include "proto/rules/budget.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

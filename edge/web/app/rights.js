@@ -32,7 +32,7 @@ export const canOf = (me) => (...rights) => rights.every((right) => rightsOf(me)
 const SHORTEST_FIRST = ['hourly', 'daily', 'weekly', 'monthly', 'absolute'];
 
 /**
- * The rule of ledger/core/lead_raise.c: a budget of the team must cap the total, for at least as long a window.
+ * The rule of ledger/core/budget/lead_raise.c: a budget of the team must cap the total, for at least as long a window.
  * @param {Row<'budget/members'>} counter @param {Me['team']} team its member's @param {Row<'budget/list'>[]} budgets
  */
 export function leadMayRaise({ scope, window, models }, team, budgets) {

@@ -5,7 +5,7 @@
 #include "ledger/core/hold.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
-#include "proto/price.h"
+#include "proto/rules/price.h"
 
 static bool is_wait(int64_t us)
 {

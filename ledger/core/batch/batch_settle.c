@@ -6,7 +6,7 @@
 #include "ledger/core/charge.h"
 #include "ledger/core/pricing.h"
 #include "ledger/core/rate.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #include <errno.h>
 

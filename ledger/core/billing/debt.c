@@ -3,7 +3,7 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/month.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 static int64_t least(int64_t a, int64_t b)
 {

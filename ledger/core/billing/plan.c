@@ -4,7 +4,7 @@
 #include "ledger/core/audit.h"
 #include "ledger/core/billing/billing.h"
 #include "ledger/core/billing/fee.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 #define DAY_US INT64_C(86400000000)
 /* No payments prolong a plan further than to the year 9999. */

@@ -6,7 +6,7 @@
 #include "ledger/core/calendar.h"
 #include "ledger/core/credit.h"
 #include "ledger/core/hold.h"
-#include "proto/level.h"
+#include "proto/wire/level.h"
 
 /* ---- the sum of the month ---- */
 static struct core_billing *this_month(struct core_machine *m, const struct proto_uuid *org_id,

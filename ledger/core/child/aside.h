@@ -14,7 +14,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_CHILD_ASIDE_H
 #define HOLDFAST_LEDGER_CORE_CHILD_ASIDE_H
 
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget/budget_check.h"
 #include "ledger/core/child/child.h"
 
 /* Adds to the sums of the org, and of the root with its team and member. */

@@ -3,7 +3,7 @@
  */
 #include "ledger/core/child/child_hold.h"
 
-#include "ledger/core/counter.h"
+#include "ledger/core/budget/counter.h"
 #include "ledger/core/hold.h"
 
 #include <errno.h>

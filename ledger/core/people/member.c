@@ -6,10 +6,10 @@
 
 #include "ledger/core/access.h"
 #include "ledger/core/apikey.h"
-#include "ledger/core/budget_count.h"
-#include "ledger/core/budget_write.h"
+#include "ledger/core/budget/budget_count.h"
+#include "ledger/core/budget/budget_write.h"
+#include "ledger/core/budget/lead_raise.h"
 #include "ledger/core/key_block.h"
-#include "ledger/core/lead_raise.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/people/invite.h"

@@ -15,7 +15,7 @@
 #define HOLDFAST_LEDGER_CORE_PEOPLE_NOTICE_H
 
 #include "ledger/core/people/standing.h"
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 
 enum {
     /* One call of core_notice_search stops after reading this many user and token records. */

@@ -3,7 +3,7 @@
  */
 #include "proto/admin/advice/state.h"
 
-#include "proto/alias.h"
+#include "proto/models/alias.h"
 
 /* Each alias has two names, its own and its model's. */
 enum { NAMES = 2 * PROTO_ALIASES };

@@ -198,7 +198,7 @@ static bool send_next(struct admin_advice *a)
                             .counted = amounts,
                             .counted_since_us = a->count.since_us,
                             .recount = a->spent.lowers || a->count.adds}};
-    if (a->count.adds) /* ledger/core/budget_count.h */
+    if (a->count.adds) /* ledger/core/budget/budget_count.h */
         a->task->command->body.budget_put.counted_since_us++;
     a->on_row = NULL;
     return false;

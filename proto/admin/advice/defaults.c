@@ -5,7 +5,7 @@
 #include "proto/admin/advice/state.h"
 
 #include "proto/admin/preview/hook.h"
-#include "proto/budget_default.h"
+#include "proto/rules/budget_default.h"
 #include "proto/text/printed.h"
 
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 
 #include "proto/admin/advice/undelivered.h"
 #include "proto/admin/delivery.h"
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 bool admin_is_about_channels(const struct admin_operation *op)
 {

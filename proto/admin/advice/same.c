@@ -4,7 +4,7 @@
 #include "proto/admin/advice/state.h"
 
 #include "proto/admin/preview/hook.h"
-#include "proto/window.h"
+#include "proto/rules/window.h"
 
 #include <stdio.h>
 

@@ -6,7 +6,7 @@
 #define HOLDFAST_PROTO_ADMIN_ADVICE_SPENT_H
 
 #include "proto/base/buf.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 /* A budget with one counter has one spender, without a name. A member's name is the number in
  * decimal. */

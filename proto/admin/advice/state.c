@@ -3,7 +3,7 @@
 
 #include "proto/admin/preview/hook.h"
 #include "proto/base/format.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 void advice_say(struct admin_advice *a, yyjson_mut_val *to, const char *format, ...)
 {

@@ -2,7 +2,7 @@
 #include "proto/admin/advice/undelivered.h"
 
 #include "proto/admin/delivery.h"
-#include "proto/alert.h"
+#include "proto/rules/alert.h"
 
 #include <stdio.h>
 

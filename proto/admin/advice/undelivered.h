@@ -6,7 +6,7 @@
 #define HOLDFAST_PROTO_ADMIN_ADVICE_UNDELIVERED_H
 
 #include "proto/admin/notice.h"
-#include "proto/query.h"
+#include "proto/message/query.h"
 
 /* The kinds of these notices. */
 #define ADMIN_KIND_NO_MAIL_SERVER "no_mail_server"

@@ -3,7 +3,6 @@
  */
 #include "proto/admin/import/import.h"
 
-#include "proto/address.h"
 #include "proto/admin/advice/undelivered.h"
 #include "proto/admin/nouns.h"
 #include "proto/admin/person.h"
@@ -11,6 +10,7 @@
 #include "proto/admin/task/task.h"
 #include "proto/base/clock.h"
 #include "proto/base/format.h"
+#include "proto/secret/address.h"
 #include "proto/text/plain.h"
 
 #include <stdio.h>

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/import/sheet.h"
 
-#include "proto/address.h"
 #include "proto/admin/import/csv.h"
 #include "proto/admin/import/sheet_words.h"
-#include "proto/text.h"
+#include "proto/secret/address.h"
+#include "proto/text/text.h"
 
 #include <stdio.h>
 #include <stdlib.h>

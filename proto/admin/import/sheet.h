@@ -16,7 +16,7 @@
 #define HOLDFAST_PROTO_ADMIN_IMPORT_SHEET_H
 
 #include "proto/base/typed.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <yyjson.h>
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The effects of `guardrail put`, `bind` and `unbind`. For the org, and for each team and key that
- * has a guardrail, it compares the checks in force (proto/guardrail_chain.h) before and after.
+ * has a guardrail, it compares the checks in force (proto/message/guardrail_chain.h) before and after.
  */
 #include "proto/admin/preview/rule_hooks.h"
 
 #include "proto/admin/guardrail_faults.h"
-#include "proto/guardrail_chain.h"
+#include "proto/message/guardrail_chain.h"
 #include "proto/text/printed.h"
 
 enum level { ORG, TEAM, KEY };

@@ -6,7 +6,7 @@
 #include "proto/admin/budget_rules.h"
 #include "proto/admin/preview/team_rules.h"
 #include "proto/base/clock.h"
-#include "proto/sign_in_key.h"
+#include "proto/secret/sign_in_key.h"
 #include "proto/text/printed.h"
 
 enum { NAMED_MAX = 5 };
@@ -99,7 +99,7 @@ void preview_downgrades_end(struct admin_preview *p, uint32_t team, uint32_t key
 
 /* ---- key set ---- */
 
-/* Returns the key's own models as a list of proto/access.h. */
+/* Returns the key's own models as a list of proto/rules/access.h. */
 static struct proto_str list_of(struct admin_preview *p, const struct proto_key_row *key)
 {
     char list[PROTO_MAX_allowed * (PROTO_NAME_MAX + 1) + 1];

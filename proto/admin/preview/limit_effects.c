@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The effects of `limit put` and `limit delete`. They all come from defaults: an own limit takes
- * the place of the values of `*` that it does not inherit (proto/rate_limit.h).
+ * the place of the values of `*` that it does not inherit (proto/rules/rate_limit.h).
  */
 #include "proto/admin/preview/rule_hooks.h"
 
 #include "proto/admin/advice/state.h"
-#include "proto/rate_limit.h"
+#include "proto/rules/rate_limit.h"
 #include "proto/text/str.h"
 
 static const struct rate {

@@ -6,8 +6,8 @@
 #include "proto/admin/budget_rules.h"
 #include "proto/admin/preview/team_rules.h"
 #include "proto/base/clock.h"
-#include "proto/sign_in_key.h"
-#include "proto/vault.h"
+#include "proto/secret/sign_in_key.h"
+#include "proto/secret/vault.h"
 
 static const struct preview_rows *personal_keys(struct admin_preview *p)
 {

@@ -7,7 +7,7 @@
 #include "proto/admin/advice/state.h"
 #include "proto/admin/import/import.h"
 #include "proto/admin/nouns.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 /* Reads the record. Returns PROTO_OK, also for one that the command makes. Otherwise it returns the
  * code with which the ledger will refuse the command, or ADMIN_NO_ANSWER. */

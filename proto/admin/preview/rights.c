@@ -5,7 +5,7 @@
  */
 #include "proto/admin/preview/hook.h"
 
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 static bool may_give(const struct proto_identity *who, unsigned role)
 {

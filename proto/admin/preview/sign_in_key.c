@@ -4,8 +4,8 @@
  */
 #include "proto/admin/preview/people.h"
 
-#include "proto/budget.h"
-#include "proto/sign_in_key.h"
+#include "proto/rules/budget.h"
+#include "proto/secret/sign_in_key.h"
 
 static uint32_t if_key(unsigned scope, uint32_t subject)
 {

@@ -2,7 +2,7 @@
 #include "proto/admin/preview/team_rules.h"
 
 #include "proto/admin/budget_rules.h"
-#include "proto/guardrail_chain.h"
+#include "proto/message/guardrail_chain.h"
 #include "proto/text/printed.h"
 
 #include <sys/param.h>

@@ -21,7 +21,7 @@ struct preview_move {
 void preview_compare_teams(struct admin_preview *p, const struct preview_move *move);
 
 /* Returns whether a call can be allowed by `after` and not by `before`. Both are lists of models
- * (proto/access.h). */
+ * (proto/rules/access.h). */
 bool preview_list_widens(struct proto_str before, struct proto_str after);
 /* Returns whether the list allows none of the key's own models. */
 bool preview_list_stops_key(struct proto_str list, const struct proto_key_row *key);

@@ -6,9 +6,9 @@
 #include "proto/admin/statement/statement.h"
 
 #include "proto/base/clock.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
+#include "proto/rules/window.h"
 #include "proto/text/plain.h"
-#include "proto/window.h"
 
 enum { BEGUN, ORGS, MONTH, USAGE }; /* This was asked last. */
 enum { AMOUNTS = 7 };

@@ -8,7 +8,7 @@
 #include "proto/admin/statement/compare_period.h"
 #include "proto/base/clock.h"
 #include "proto/message/period.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 #include <ctype.h>
 #include <stdio.h>

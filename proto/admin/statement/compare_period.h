@@ -13,7 +13,7 @@
 #ifndef HOLDFAST_PROTO_ADMIN_STATEMENT_COMPARE_PERIOD_H
 #define HOLDFAST_PROTO_ADMIN_STATEMENT_COMPARE_PERIOD_H
 
-#include "proto/zone.h"
+#include "proto/rules/zone.h"
 
 /* This is the largest count allowed in the name of a period, such as the 7 in "7d". */
 enum { COMPARE_STEPS_MAX = 366 };

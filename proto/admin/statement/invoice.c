@@ -8,7 +8,7 @@
 
 #include "proto/admin/nouns.h"
 #include "proto/args/args.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #include <ctype.h>
 #include <stdlib.h>

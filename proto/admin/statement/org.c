@@ -5,7 +5,7 @@
  */
 #include "proto/admin/statement/statement.h"
 
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 /* sign: how it moves the balance. rare: people see it only if it is not 0. */
 static const struct item {

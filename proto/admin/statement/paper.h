@@ -11,7 +11,7 @@
 #define HOLDFAST_PROTO_ADMIN_STATEMENT_PAPER_H
 
 #include "proto/base/buf.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 
 #include <stdbool.h>
 #include <yyjson.h>

@@ -13,7 +13,7 @@
 #include "proto/args/args.h"
 #include "proto/message/period.h"
 #include "proto/message/providers_audit.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 
 #include <stdlib.h>
 

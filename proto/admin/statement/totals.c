@@ -6,7 +6,7 @@
  */
 #include "proto/admin/statement/statement.h"
 
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 static const struct dimension {
     uint8_t by;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/task/omitted.h"
 
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 
 static bool is_given(const struct admin_task *t, const char *field)
 {

@@ -5,8 +5,8 @@
 
 #include "proto/admin/preview/preview.h"
 #include "proto/base/format.h"
-#include "proto/hash.h"
 #include "proto/text/plain.h"
+#include "proto/wire/hash.h"
 
 #include <stdlib.h>
 

@@ -15,7 +15,7 @@
 #define HOLDFAST_PROTO_ADMIN_TASK_UPDATE_H
 
 #include "proto/admin/task/task.h"
-#include "proto/vault.h"
+#include "proto/secret/vault.h"
 
 /* How well a row fits the request. Only the rows with the best fit count. */
 enum update_fit {

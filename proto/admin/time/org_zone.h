@@ -2,7 +2,7 @@
  * Reads an org's time zone from admin requests, and writes it into JSON answers. A zone that is a
  * fixed number of whole hours from UTC is sent to the ledger as `utc_offset`, which even the oldest
  * ledger versions understand. Any other zone is sent as its name and a list of its UTC offsets over
- * time (proto/zone.h).
+ * time (proto/rules/zone.h).
  */
 #ifndef HOLDFAST_PROTO_ADMIN_TIME_ORG_ZONE_H
 #define HOLDFAST_PROTO_ADMIN_TIME_ORG_ZONE_H

@@ -4,7 +4,7 @@
 #include "proto/admin/nouns.h"
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
-#include "proto/forecast.h"
+#include "proto/rules/forecast.h"
 #include "proto/text/printed.h"
 
 #include <stdio.h>

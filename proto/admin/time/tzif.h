@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_PROTO_ADMIN_TIME_TZIF_H
 #define HOLDFAST_PROTO_ADMIN_TIME_TZIF_H
 
-#include "proto/types.h"
+#include "proto/base/types.h"
 
 /* From the Unix time `time_s` on, local time is `east_s` seconds ahead of UTC. */
 struct tzif_change {

@@ -5,11 +5,11 @@
 #ifndef HOLDFAST_PROTO_ADMIN_TIME_ZONE_DATA_H
 #define HOLDFAST_PROTO_ADMIN_TIME_ZONE_DATA_H
 
-#include "proto/zone.h"
+#include "proto/rules/zone.h"
 
 const char *zone_data_folder(void);
 
-/* Writes the UTC offsets of the zone `name` to `offsets`, in the format of proto/zone.h. The list
+/* Writes the UTC offsets of the zone `name` to `offsets`, in the format of proto/rules/zone.h. The list
  * starts at the Unix time `from_s`, and has as many later changes as fit. Returns the list's size
  * in bytes, or one of these errors:
  *   -ENOENT   No zone has this name.

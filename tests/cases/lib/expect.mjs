@@ -8,7 +8,7 @@ import { messageOf } from './read.mjs';
 
 const SHOWN = 4000; // characters of a text in an error
 const CLASSES = ['standard', 'priority', 'flex', 'batch'];
-const UNITS = Object.fromEntries([...readFileSync(join(root, 'proto/units.h'), 'utf8')
+const UNITS = Object.fromEntries([...readFileSync(join(root, 'proto/rules/units.h'), 'utf8')
     .matchAll(/^ +X\((\d+), (\w+),/gm)].map(([, number, name]) => [number, name]));
 
 export function fail(step, expected, got) {

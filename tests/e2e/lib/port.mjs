@@ -15,13 +15,13 @@ export const word = () => randomBytes(6).toString('hex');
 // Public parts are counted: among thousands of random ones, two would sometimes be equal.
 let publicParts = 0;
 const publicPart = () => String(++publicParts).padStart(12, '0');
-/** The text of a new credential. kind: sk, ad, wb, sv or op (proto/key.h). */
+/** The text of a new credential. kind: sk, ad, wb, sv or op (proto/secret/key.h). */
 export const credential = (kind) => `${kind}-hf-${['sk', 'ad', 'sc'].includes(kind) ? `${publicPart()}-` : ''}${randomBytes(32).toString('base64url')}`;
 /** The fields of key_create and token_create for this text. */
 export const named = (text) => ({ public: text.split('-')[2], secret: sha256(text) });
 export const uuidText = (bytes) => bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 
-/** XChaCha20-Poly1305, as in proto/vault.h. Node lacks HChaCha20: that is a block of ChaCha20 less its input. */
+/** XChaCha20-Poly1305, as in proto/secret/vault.h. Node lacks HChaCha20: that is a block of ChaCha20 less its input. */
 function seal(key, text) {
     const nonce = randomBytes(24);
     const block = createCipheriv('chacha20', key, nonce.subarray(0, 16)).update(Buffer.alloc(64));
@@ -96,7 +96,7 @@ export class Port {
         return { code: CODES[code], next, rows: rows.map((row) => Object.fromEntries(decode(row).map((value, i) => [fields[i], value]))) };
     }
 
-    /** As derive() of proto/vault.c. */
+    /** As derive() of proto/secret/vault.c. */
     #derive(use, text = '') {
         return createHmac('sha256', this.#vault).update(`${use}\0${text}`).digest();
     }

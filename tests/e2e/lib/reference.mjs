@@ -61,7 +61,7 @@ const NUMBER = /\d(?:[\d,]*\d)?(?: \w+)?<!--([\w/]+\.[ch]):(\w+)(?::(\w+))?-->/g
 
 export function limits(page) {
     const listed = [...page.matchAll(NUMBER)].map((match) => match[2]);
-    const missing = code('proto/bounds.h').match(/\w+(?= =)/g).filter((name) => !listed.includes(name));
+    const missing = code('proto/message/bounds.h').match(/\w+(?= =)/g).filter((name) => !listed.includes(name));
     assert.deepEqual(missing, ['CORE_HOLD_RATES'], 'each limit of the ledger has a row'); // others bound this one
     return page.replaceAll(NUMBER, (old, file, name, unit) => spoken(constant(file, name), unit) + old.slice(old.indexOf('<')));
 }
@@ -120,7 +120,7 @@ export async function options(page) {
 
 /** Each key that the code reads by a literal name is on the page, and each key of the page's tables is in the code. */
 function checkKeys(page) {
-    const source = globSync(['{edge,ledger/node}/**/*.c', 'proto/client/*.c', 'proto/base/{outbound,proxy}.c'], { cwd: root }).map(code)
+    const source = globSync(['{edge,ledger/node}/**/*.c', 'proto/{client,status}/*.c', 'proto/base/{outbound,proxy}.c'], { cwd: root }).map(code)
         .filter((text) => text.includes('base_conf')).join('\n');
     const named = all(page, /`(\w+)[` ]/g);
     const read = all(source, /base_conf_(?:get|need|int|text|bool|path_of|address)\([^,]+,\s+(?!"cluster")[^,]+,\s+"(\w+)"/g);
@@ -184,7 +184,7 @@ export function errors(page) {
     const made = page.split(/^(?=## )/m).map((part) => (part.startsWith('## Refusals') ? part
         : withSecondCells(part, (names) => names.every((name) => statuses.has(name))
             && [...new Set(names.flatMap((name) => statuses.get(name)))].sort().join(', '))));
-    const codes = Map.groupBy([...code('proto/codes.h').matchAll(/^ +X\([1-9]\d*, (\w+), (\d+),/gm)], ([, , status]) => status);
+    const codes = Map.groupBy([...code('proto/message/codes.h').matchAll(/^ +X\([1-9]\d*, (\w+), (\d+),/gm)], ([, , status]) => status);
     return withTable(made.join(''), 'codes', ['HTTP', 'codes'],
         [...codes.keys()].sort().map((status) => [status, quoted(codes.get(status).map(([, name]) => name))]));
 }

@@ -12,7 +12,7 @@ import { freePorts, root } from './place.mjs';
 import { run } from './process.mjs';
 
 /** The highest feature level of today's programs. It may still be that of the last release. */
-export const NEW_LEVEL = Number(/PROTO_LEVEL_LATEST = (\d+)/.exec(readFileSync(join(root, 'proto/level.h'), 'utf8'))[1]);
+export const NEW_LEVEL = Number(/PROTO_LEVEL_LATEST = (\d+)/.exec(readFileSync(join(root, 'proto/wire/level.h'), 'utf8'))[1]);
 
 /** Runs tools/old-programs, which builds only at its first run in a clone. Returns the folder with the programs. */
 function build(release) {

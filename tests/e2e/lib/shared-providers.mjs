@@ -82,7 +82,7 @@ export class SharedProviders {
         const cluster = Cluster.make(t, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'], providerUrl: upstream.url('none'), ...options });
         await cluster.init();
         const half = randomBytes(16);
-        const secret = Buffer.concat([half, hmac(hmac(key, 'vault\0edit token'), half)], 32); // as in proto/providers_key.c
+        const secret = Buffer.concat([half, hmac(hmac(key, 'vault\0edit token'), half)], 32); // as in proto/secret/providers_key.c
         const token = `sv-hf-${secret.toString('base64url')}`;
         const site = Object.assign(new SharedProviders(), { cluster, key, token, editor: new Admin(cluster.made.web).bearer(token) });
         site.write('providers.key', key.toString('hex'));

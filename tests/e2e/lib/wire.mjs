@@ -124,7 +124,7 @@ export function request(cluster, kind, items = [], version = ANY_LEVEL) {
 
 // --- messages: their fields and kinds stand in the headers of proto/ ---
 
-const headers = ['proto', 'proto/message']
+const headers = ['proto/wire', 'proto/rules', 'proto/message']
     .flatMap((folder) => readdirSync(join(root, folder)).map((name) => join(root, folder, name)))
     .filter((path) => path.endsWith('.h')).map((path) => readFileSync(path, 'utf8')).join('');
 

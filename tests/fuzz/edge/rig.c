@@ -7,7 +7,7 @@
 #include "edge/shared/inbox.h"
 #include "edge/worker.h"
 #include "proto/base/log.h"
-#include "proto/providers_key.h"
+#include "proto/secret/providers_key.h"
 #include "tests/fuzz/loopback.h"
 #include "tests/fuzz/routes.h"
 #include "tests/unit/store_tmp.h"

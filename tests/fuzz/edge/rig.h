@@ -7,7 +7,7 @@
 #define HOLDFAST_TESTS_FUZZ_EDGE_RIG_H
 
 #include "edge/exchange/context.h"
-#include "proto/key.h"
+#include "proto/secret/key.h"
 
 /* The worker sends this key to its default provider. */
 #define RIG_PROVIDER_KEY "sk-of-the-operator-0123456789"

@@ -46,7 +46,7 @@ export function gatherDocuments(names, source) {
     for (const [, metric] of readFileSync(join(source, 'docs/reference/metrics.md'), 'utf8').matchAll(/^\| `(holdfast_\w+)/gm)) {
         names.add('described metrics', metric);
     }
-    for (const [, code] of readFileSync(join(source, 'proto/codes.h'), 'utf8').matchAll(/^ +X\(\d+, (\w+), \d+,/gm)) {
+    for (const [, code] of readFileSync(join(source, 'proto/message/codes.h'), 'utf8').matchAll(/^ +X\(\d+, (\w+), \d+,/gm)) {
         names.add('error codes of the ledger', code);
     }
 }

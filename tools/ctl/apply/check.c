@@ -4,9 +4,9 @@
  */
 #include "tools/ctl/apply/apply.h"
 
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 
-/* ---- parents, as ledger/core/budget_write.c defines them ---- */
+/* ---- parents, as ledger/core/budget/budget_write.c defines them ---- */
 
 bool apply_is_ceiling(const struct apply *a, const struct org_record *budget)
 {

@@ -4,8 +4,8 @@
  */
 #include "tools/ctl/apply/apply.h"
 
-#include "proto/address.h"
 #include "proto/base/check.h"
+#include "proto/secret/address.h"
 
 #include <search.h>
 

@@ -9,7 +9,7 @@
  */
 #include "tools/ctl/apply/apply.h"
 
-#include "proto/rate_limit.h"
+#include "proto/rules/rate_limit.h"
 
 #define X(name) #name,
 static const char *const detectors[] = {PROTO_DETECTORS(X) NULL};

@@ -8,7 +8,7 @@
  */
 #include "tools/ctl/apply/apply.h"
 
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 
 /* ---- the rules of two guardrails in one ---- */
 

@@ -8,7 +8,7 @@
 #include "tools/ctl/apply/apply.h"
 
 #include "proto/admin/nouns.h"
-#include "proto/sign_in_key.h"
+#include "proto/secret/sign_in_key.h"
 
 #define TRIAL_KEY_MAX_US (INT64_C(65) * 60 * 1000000) /* This allows for clocks that differ. */
 

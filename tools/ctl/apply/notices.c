@@ -10,7 +10,7 @@
 #include "proto/admin/advice/advice.h"
 #include "proto/admin/nouns.h"
 #include "proto/admin/word_list.h"
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 #include "proto/text/plain.h"
 #include "tools/ctl/notice.h"
 

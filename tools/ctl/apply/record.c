@@ -3,12 +3,12 @@
  */
 #include "tools/ctl/apply/org_file.h"
 
-#include "proto/budget.h"
-#include "proto/guardrail.h"
-#include "proto/money.h"
-#include "proto/rate_limit.h"
+#include "proto/rules/budget.h"
+#include "proto/rules/guardrail.h"
+#include "proto/rules/money.h"
+#include "proto/rules/rate_limit.h"
+#include "proto/rules/window.h"
 #include "proto/text/plain.h"
-#include "proto/window.h"
 
 #include <stdlib.h>
 

@@ -7,8 +7,8 @@
 
 #include "proto/admin/nouns.h"
 #include "proto/base/check.h"
-#include "proto/bounds.h"
-#include "proto/budget.h"
+#include "proto/message/bounds.h"
+#include "proto/rules/budget.h"
 
 /* This has room for an e-mail address, and for a name with a number behind it. */
 static const struct admin_field name = {.kind = ADMIN_TEXT, .max = ADMIN_PARAMETER_MAX};

@@ -6,7 +6,7 @@
 #include "tools/ctl/apply/org_file.h"
 
 #include "proto/admin/word_list.h"
-#include "proto/guardrail.h"
+#include "proto/rules/guardrail.h"
 
 #include <stdlib.h>
 

@@ -4,7 +4,7 @@
 #include "tools/ctl/litellm/config.h"
 
 #include "proto/base/typed.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 #include "tools/ctl/litellm/dump.h"
 
 #include <ctype.h>

@@ -3,8 +3,8 @@
  */
 #include "proto/admin/litellm.h"
 #include "proto/base/check.h"
-#include "proto/money.h"
-#include "proto/text.h"
+#include "proto/rules/money.h"
+#include "proto/text/text.h"
 #include "tools/ctl/litellm/dump.h"
 #include "tools/ctl/reconcile/cell.h"
 

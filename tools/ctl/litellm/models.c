@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/litellm/models.h"
 
-#include "proto/budget.h"
+#include "proto/rules/budget.h"
 
 #define NO_MODEL "no-default-models" /* LiteLLM's word for a list that allows nothing */
 

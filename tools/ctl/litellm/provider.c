@@ -5,9 +5,9 @@
 #include "tools/ctl/litellm/config.h"
 
 #include "proto/base/url.h"
-#include "proto/bedrock_models.h"
-#include "proto/hash.h"
+#include "proto/models/bedrock_models.h"
 #include "proto/provider/preset.h"
+#include "proto/wire/hash.h"
 
 #include <sys/param.h>
 

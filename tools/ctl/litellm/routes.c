@@ -4,7 +4,7 @@
  */
 #include "tools/ctl/litellm/config.h"
 
-#include "proto/bedrock_models.h"
+#include "proto/models/bedrock_models.h"
 
 #include <stdlib.h>
 

@@ -9,7 +9,7 @@
  */
 #include "tools/ctl/litellm/subject.h"
 
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 
 #include <stdlib.h>
 

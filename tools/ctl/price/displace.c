@@ -4,9 +4,9 @@
 #include "tools/ctl/price/displace.h"
 
 #include "proto/base/str.h"
+#include "proto/models/routing_suffix.h"
 #include "proto/prices/choice.h"
 #include "proto/provider/preset.h"
-#include "proto/routing_suffix.h"
 
 #include <stdio.h>
 

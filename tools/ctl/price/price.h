@@ -10,7 +10,7 @@
 #define HOLDFAST_TOOLS_CTL_PRICE_PRICE_H
 
 #include "proto/admin/price.h"
-#include "proto/bounds.h"
+#include "proto/message/bounds.h"
 #include "proto/message/price_turn.h"
 #include "proto/prices/change.h"
 #include "proto/prices/edit.h"

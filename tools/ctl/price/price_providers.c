@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Finds the providers and routes for `price update`. Only an edge knows all about them.
  */
-#include "proto/health.h"
 #include "proto/provider/preset.h"
+#include "proto/status/health.h"
 #include "tools/ctl/host/edit_token.h"
 #include "tools/ctl/price/price.h"
 

@@ -6,7 +6,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/shell.h"
-#include "proto/family.h"
+#include "proto/models/family.h"
 #include "proto/text/printed.h"
 #include "tools/ctl/price/wrong_figures.h"
 

@@ -2,8 +2,8 @@
  * holdfastctl provider keys: prints the tables of proto/provider/schema.h. The manual's reference
  * is made from its JSON.
  */
-#include "proto/price.h"
 #include "proto/provider/schema.h"
+#include "proto/rules/price.h"
 #include "proto/text/printed.h"
 #include "tools/ctl/provider/provider.h"
 

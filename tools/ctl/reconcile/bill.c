@@ -5,11 +5,11 @@
 #include "tools/ctl/reconcile/bill.h"
 
 #include "proto/base/format.h"
-#include "proto/hash.h"
-#include "proto/price.h"
-#include "proto/text.h"
+#include "proto/rules/price.h"
 #include "proto/text/plain.h"
-#include "proto/wire.h"
+#include "proto/text/text.h"
+#include "proto/wire/hash.h"
+#include "proto/wire/wire.h"
 
 #include <ctype.h>
 #include <fnmatch.h>

@@ -14,8 +14,8 @@
 #define HOLDFAST_TOOLS_CTL_RECONCILE_BILL_H
 
 #include "proto/base/buf.h"
-#include "proto/types.h"
-#include "proto/units.h"
+#include "proto/base/types.h"
+#include "proto/rules/units.h"
 
 #define BILL_DAY_US INT64_C(86400000000)
 /* All rows lie before this time, the start of the year 2100. */

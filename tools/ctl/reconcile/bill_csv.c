@@ -10,7 +10,7 @@
  */
 #include "proto/admin/import/csv.h"
 #include "proto/message/billing.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tools/ctl/reconcile/bill.h"
 #include "tools/ctl/reconcile/cell.h"
 

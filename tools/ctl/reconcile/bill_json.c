@@ -9,7 +9,7 @@
 
 #include "proto/base/typed.h"
 #include "proto/text/each.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 #include "tools/ctl/reconcile/bill.h"
 #include "tools/ctl/reconcile/cell.h"
 

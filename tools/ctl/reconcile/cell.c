@@ -2,7 +2,7 @@
 #include "tools/ctl/reconcile/cell.h"
 
 #include "proto/args/args.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "tools/ctl/reconcile/bill.h"
 
 #include <fnmatch.h>

@@ -10,7 +10,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/typed.h"
-#include "proto/health.h"
+#include "proto/status/health.h"
 #include "tools/ctl/host/ask.h"
 #include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/charges.h"

@@ -7,7 +7,7 @@
  */
 #include "proto/base/file.h"
 #include "proto/base/url.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 #include "tools/ctl/host/ini.h"
 #include "tools/ctl/host/owner.h"
 #include "tools/ctl/host/rights.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a new installation is to be: addresses, providers, organisation, budget and owner.
  */
-#include "proto/address.h"
+#include "proto/secret/address.h"
 #include "tools/ctl/host/ask.h"
 #include "tools/ctl/setup/prose.h"
 #include "tools/ctl/setup/setup.h"

@@ -2,7 +2,7 @@
 #include "tools/ctl/setup/backup_match.h"
 
 #include "proto/base/typed.h"
-#include "proto/hash.h"
+#include "proto/wire/hash.h"
 #include "tools/ctl/setup/document.h"
 #include "tools/ctl/setup/prose.h"
 #include "tools/ctl/setup/successor.h"

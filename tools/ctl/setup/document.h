@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_DOCUMENT_H
 #define HOLDFAST_TOOLS_CTL_SETUP_DOCUMENT_H
 
-#include "proto/providers_key.h"
+#include "proto/secret/providers_key.h"
 #include "tools/ctl/host/edit_token.h"
 
 #define DOCUMENT_KEY_FILE "providers.key"

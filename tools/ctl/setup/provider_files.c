@@ -6,7 +6,7 @@
 #include "proto/base/typed.h"
 #include "proto/net/pem.h"
 #include "proto/provider/sections.h"
-#include "proto/providers_key.h"
+#include "proto/secret/providers_key.h"
 #include "tools/ctl/setup/providers.h"
 
 #define LOCAL_AUTHORITIES "local-ca.crt"

@@ -4,7 +4,7 @@
 #include "tools/ctl/setup/providers.h"
 
 #include "proto/base/typed.h"
-#include "proto/text.h"
+#include "proto/text/text.h"
 #include "tools/ctl/host/ask.h"
 #include "tools/ctl/host/reach.h"
 #include "tools/ctl/setup/prose.h"

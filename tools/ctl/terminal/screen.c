@@ -147,7 +147,7 @@ const char *screen_skip(const char *text, int width)
     return text;
 }
 
-/* The marks are those of proto/key.h and of vault_secret(). */
+/* The marks are those of proto/secret/key.h and of vault_secret(). */
 bool screen_has_secret(const char *text)
 {
     static const char *const marks[] = {"-hf-", "whsec_"};

@@ -4,7 +4,7 @@
 #include "proto/admin/statement/paper.h"
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/text/printed.h"
 #include "proto/text/str.h"
 

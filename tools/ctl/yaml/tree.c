@@ -2,7 +2,7 @@
 #include "tools/ctl/yaml/tree.h"
 
 #include "proto/base/check.h"
-#include "proto/money.h"
+#include "proto/rules/money.h"
 #include "proto/text/each.h"
 
 #include <malloc.h>

@@ -1,0 +1,828 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/core/budget/budget_check.h"
+
+#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_model.h"
+#include "ledger/core/budget/budget_raise.h"
+#include "ledger/core/budget/counter.h"
+#include "ledger/core/budget/threshold.h"
+#include "ledger/core/calendar.h"
+#include "ledger/core/hold.h"
+#include "ledger/core/models.h"
+#include "ledger/core/name.h"
+#include "ledger/core/people/user.h"
+
+#include <errno.h>
+#include <sys/param.h>
+
+static const struct proto_str no_name;
+
+/* The counter that new names of a `*` budget share when the org has too many of them (name.h). */
+static const struct core_short_hash shared = {{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff,
+                                               0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff}};
+
+bool core_budget_is_shared(const struct core_counter_ref *ref)
+{
+    return core_short_hash_eq(&ref->instance, &shared);
+}
+
+/* Whether the counter is one name's own. */
+static bool is_own(const struct core_counter_ref *ref)
+{
+    static const struct core_short_hash no_instance;
+    return !core_short_hash_eq(&ref->instance, &no_instance) && !core_budget_is_shared(ref) &&
+           !core_is_member_instance(&ref->instance) && !core_is_pool(ref);
+}
+
+/* ---- which ones apply ---- */
+static inline void begin_match(struct core_machine *m, const struct core_org *org,
+                               struct core_budget *b, struct proto_str name,
+                               struct core_budget_match *match)
+{
+    *match = (struct core_budget_match){.budget = b, .instance = name};
+    match->window = core_budget_window(m, org, b);
+    match->ref.budget = b->number;
+    match->ref.generation = b->generation;
+    match->ref.start_us = match->window.start_us;
+}
+
+static inline void find_pool(struct core_machine *m, const struct proto_uuid *org_id,
+                             struct core_budget_match *match)
+{
+    if (!core_budget_is_for_each_model(match->budget) || m->group.level < PROTO_LEVEL_ANY_MODEL ||
+        core_is_pool(&match->ref))
+        return;
+    struct core_counter_ref ref = match->ref;
+    ref.instance = core_pool_instance();
+    match->pool = core_counter_get(m, org_id, &ref);
+}
+
+static inline void end_match(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_org *org, struct core_budget_match *match)
+{
+    if (m->group.times_set != 0 && core_counter_lacks(m, org, match->budget, match->counter))
+        match->ahead = core_counter_ahead(m, org_id, org, match->budget, &match->ref, false);
+    find_pool(m, org_id, match);
+}
+
+void core_budget_find_member(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_org *org, struct core_budget *b, uint32_t user,
+                             struct core_budget_match *match)
+{
+    begin_match(m, org, b, no_name, match);
+    if (b->wildcard)
+        match->ref.instance = core_member_instance(user);
+    match->counter = core_counter_get(m, org_id, &match->ref);
+    end_match(m, org_id, org, match);
+}
+
+void core_budget_find_instance(struct core_machine *m, const struct proto_uuid *org_id,
+                               const struct core_org *org, struct core_budget *b,
+                               const struct core_short_hash *instance,
+                               struct core_budget_match *match)
+{
+    begin_match(m, org, b, no_name, match);
+    match->ref.instance = *instance;
+    match->counter = core_counter_get(m, org_id, &match->ref);
+    end_match(m, org_id, org, match);
+}
+
+static inline void find_counter(struct core_machine *m, const struct proto_uuid *org_id,
+                                struct proto_str name, struct core_budget_match *match)
+{
+    match->instance = name;
+    if (match->budget->wildcard) {
+        struct proto_hash h;
+        proto_sha256_of(name.p, name.n, &h);
+        match->ref.instance = core_short_hash_of(&h);
+    }
+    match->counter = core_counter_get(m, org_id, &match->ref);
+}
+
+void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
+                      const struct core_org *org, struct core_budget *b, struct proto_str name,
+                      struct core_budget_match *match)
+{
+    name = core_name_plain(m, name);
+    if (b->scope == PROTO_SCOPE_member) {
+        core_budget_find_member(m, org_id, org, b, core_member_named(name), match);
+        return;
+    }
+    begin_match(m, org, b, name, match);
+    find_counter(m, org_id, name, match);
+    /* A longer name keeps its counter from an earlier level, so that no spend is forgotten. */
+    if (!match->counter && core_budget_is_for_each_model(b) && m->group.level >= PROTO_LEVEL_DATED)
+        find_counter(m, org_id, core_base_model(m, name), match);
+    if (!match->counter && b->wildcard &&
+        !core_name_has_place(m, org_id, org, &match->ref.instance)) {
+        match->ref.instance = shared;
+        match->counter = core_counter_get(m, org_id, &match->ref);
+    }
+    end_match(m, org_id, org, match);
+}
+
+/* A budget for some models is found when the model is known, in a second look at the scopes. */
+static bool is_due(const struct core_machine *m, const struct core_budget *b,
+                   struct core_budget_matches *matches)
+{
+    if (b->models_bytes == 0)
+        return !matches->again;
+    matches->narrowed = true;
+    return matches->model && core_budget_counts_model(m, b, matches->model);
+}
+
+static bool is_full(const struct core_budget_matches *matches)
+{
+    uint32_t binding = 0;
+    if (matches->n < CORE_HOLD_COUNTERS)
+        return false;
+    for (uint32_t i = 0; i < matches->n; i++)
+        if (!matches->e[i].replaced)
+            binding++;
+    return binding == CORE_HOLD_COUNTERS;
+}
+
+/* Only a budget that counts the hold can replace a default for it. Else nothing would limit it. */
+static bool is_replaced_in(const struct core_budget_matches *matches, const struct core_budget *b)
+{
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget *own = matches->e[i].budget;
+        if (own && !matches->e[i].of_others && core_budget_replaces(own, b))
+            return true;
+    }
+    return false;
+}
+
+/* A team's default replaces the org's even while a name's own budget replaces the team's. */
+static bool is_replaced_by_team(struct core_machine *m, const struct core_subject *s,
+                                const struct core_budget *b)
+{
+    struct core_key k;
+    if (s->team == 0 || m->group.level < PROTO_LEVEL_ADDED_CAPS)
+        return false;
+    core_key_budget_index(&k, &s->org_id, b->scope, true, s->team, no_name);
+    return core_budget_replacing(m, &s->org_id, core_get(m, &k), b) != 0;
+}
+
+static void add_budget(struct core_machine *m, const struct core_subject *s, uint32_t number,
+                       struct proto_str name, struct core_budget_matches *matches)
+{
+    struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number);
+    if (!b || b->deleted || !is_due(m, b, matches))
+        return;
+    if (b->replaceable && (is_replaced_in(matches, b) || is_replaced_by_team(m, s, b)))
+        return;
+    if (is_full(matches))
+        matches->overflow = true;
+    else if (b->scope == PROTO_SCOPE_member)
+        core_budget_find_member(m, &s->org_id, s->org, b, s->apikey->user,
+                                &matches->e[matches->n++]);
+    else
+        core_budget_find(m, &s->org_id, s->org, b, name, &matches->e[matches->n++]);
+}
+
+static void add_indexed(struct core_machine *m, const struct core_subject *s, uint8_t scope,
+                        bool wildcard, uint32_t subject, struct proto_str name,
+                        struct core_budget_matches *matches)
+{
+    struct core_key k;
+    core_key_budget_index(&k, &s->org_id, scope, wildcard, subject, wildcard ? no_name : name);
+    const struct core_budget_index *index = core_get(m, &k);
+    for (uint32_t i = 0; index && i < index->n; i++)
+        add_budget(m, s, index->budget[i], name, matches);
+}
+
+/* The narrowest budgets come first, so that add_budget finds those that replace a default. */
+static void add_named(struct core_machine *m, const struct core_subject *s, uint8_t scope,
+                      struct proto_str name, struct core_budget_matches *matches)
+{
+    if (s->org->budgets_in_scope[scope] == 0 || name.n == 0)
+        return;
+    const struct proto_str plain = core_name_plain(m, name);
+    if (plain.n != name.n)
+        add_indexed(m, s, scope, false, 0, plain, matches);
+    add_indexed(m, s, scope, false, 0, name, matches);
+    if (s->team != 0 && proto_scope_is_named(scope) && m->group.level >= PROTO_LEVEL_REPLACEABLE)
+        add_indexed(m, s, scope, true, s->team, name, matches);
+    add_indexed(m, s, scope, true, 0, name, matches);
+}
+
+static void add_numbered(struct core_machine *m, const struct core_subject *s, uint8_t scope,
+                         uint32_t subject, struct core_budget_matches *matches)
+{
+    if (s->org->budgets_in_scope[scope] != 0)
+        add_indexed(m, s, scope, false, subject, no_name, matches);
+}
+
+_Static_assert(CORE_HOLD_COUNTERS + 2 * CORE_BUDGETS_PER_SUBJECT <= CORE_HOLD_COUNTERS_ALL,
+               "all defaults have room");
+
+static void add_replaced(struct core_machine *m, const struct core_subject *s,
+                         struct core_budget *b, struct core_budget_matches *matches)
+{
+    if (core_machine_level(m) < PROTO_LEVEL_DEFAULTS || !is_due(m, b, matches))
+        return;
+    struct core_budget_match *match = &matches->e[matches->n++];
+    core_budget_find_member(m, &s->org_id, s->org, b, s->apikey->user, match);
+    match->replaced = true;
+}
+
+static void add_defaults(struct core_machine *m, const struct core_subject *s,
+                         const struct core_budget_index *defaults, bool may_be_replaced,
+                         struct core_budget_matches *matches)
+{
+    for (uint32_t i = 0; defaults && i < defaults->n; i++) {
+        const uint32_t number = defaults->budget[i];
+        struct core_budget *b =
+            may_be_replaced ? core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number) : NULL;
+        if (!b || !core_budget_is_replaced(m, &s->org_id, b, s->apikey->user))
+            add_budget(m, s, number, no_name, matches);
+        else
+            add_replaced(m, s, b, matches);
+    }
+}
+
+static void add_of_member(struct core_machine *m, const struct core_subject *s,
+                          struct core_budget_matches *matches)
+{
+    const uint32_t user = s->apikey->user;
+    const struct core_user *u = core_user_get(m, &s->org_id, user);
+    const struct core_budget_index *of_team = core_team_defaults(m, &s->org_id, s->team);
+    const bool has_own = u && u->budgets > 0;
+    if (has_own)
+        add_indexed(m, s, PROTO_SCOPE_member, false, user, no_name, matches);
+    add_defaults(m, s, of_team, has_own, matches);
+    add_defaults(m, s, core_member_budgets(m, &s->org_id, 0), has_own || of_team, matches);
+}
+
+/* All scopes but `model` and `provider`. */
+static void add_of_caller(struct core_machine *m, const struct core_subject *s,
+                          struct core_budget_matches *matches)
+{
+    add_numbered(m, s, PROTO_SCOPE_org, 0, matches);
+    if (s->team != 0)
+        add_numbered(m, s, PROTO_SCOPE_team, s->team, matches);
+    add_numbered(m, s, PROTO_SCOPE_key, s->key, matches);
+    add_named(m, s, PROTO_SCOPE_env, s->env, matches);
+    add_named(m, s, PROTO_SCOPE_agent, s->agent, matches);
+    add_named(m, s, PROTO_SCOPE_customer, s->customer, matches);
+    add_named(m, s, PROTO_SCOPE_user, s->user, matches);
+    add_named(m, s, PROTO_SCOPE_session, s->session, matches);
+    if (s->apikey->user != 0)
+        add_of_member(m, s, matches);
+}
+
+void core_budget_match(struct core_machine *m, const struct core_subject *s,
+                       struct core_budget_matches *matches)
+{
+    matches->n = 0;
+    matches->overflow = matches->running = matches->narrowed = matches->again = false;
+    matches->model = NULL;
+    add_of_caller(m, s, matches);
+    matches->any_model = matches->n;
+}
+
+/* Whether add_named has not looked for `other` when it looked for `name`. */
+static bool is_other_name(const struct core_machine *m, struct proto_str other,
+                          struct proto_str name)
+{
+    return other.n > 0 && !proto_str_eq(other, name) &&
+           !proto_str_eq(other, core_name_plain(m, name));
+}
+
+static void add_of_model(struct core_machine *m, const struct core_subject *s,
+                         const struct proto_candidate *model, struct core_budget_matches *matches)
+{
+    add_named(m, s, PROTO_SCOPE_model, model->model, matches);
+    if (is_other_name(m, model->alias, model->model)) /* a `*` budget has counted it already */
+        add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->alias, matches);
+    if (is_other_name(m, model->price, model->model) && !proto_str_eq(model->price, model->alias))
+        add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->price, matches);
+    struct proto_str base[CORE_BASE_NAMES];
+    const uint32_t n = core_base_names(m, model, base);
+    for (uint32_t i = 0; i < n; i++)
+        add_indexed(m, s, PROTO_SCOPE_model, false, 0, base[i], matches);
+}
+
+void core_budget_match_model(struct core_machine *m, const struct core_subject *s,
+                             const struct proto_candidate *model,
+                             struct core_budget_matches *matches)
+{
+    matches->n = matches->any_model;
+    matches->overflow = matches->has_parts = false;
+    matches->model = model;
+    if (s->org->budgets_in_scope[PROTO_SCOPE_model] != 0)
+        add_of_model(m, s, model, matches);
+    if (s->org->provider_budgets != 0 && model->provider.n > 0) {
+        add_indexed(m, s, PROTO_SCOPE_provider, false, 0, model->provider, matches);
+        add_indexed(m, s, PROTO_SCOPE_provider, true, 0, model->provider, matches);
+    }
+    if (matches->narrowed) {
+        matches->again = true;
+        add_of_caller(m, s, matches);
+        matches->again = false;
+    }
+    matches->model = NULL;
+}
+
+void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org_id,
+                            const struct core_org *org, const struct core_hold *h,
+                            struct core_budget_matches *matches)
+{
+    matches->n = h->counters;
+    matches->overflow = false;
+    matches->running = true;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        struct core_budget_match *match = &matches->e[i];
+        *match = (struct core_budget_match){.ref = h->counter[i], .of_others = core_hold_is_part(h, i)};
+        match->counter = core_counter_get(m, org_id, &match->ref);
+        struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, org_id, match->ref.budget);
+        if (!b || b->deleted || b->generation != match->ref.generation)
+            continue;
+        match->budget = b;
+        find_pool(m, org_id, match);
+        match->window = core_budget_window(m, org, b);
+        if (match->window.start_us != match->ref.start_us) /* over: it does not begin again */
+            match->window = (struct proto_span){match->ref.start_us, INT64_MAX};
+        match->instance = core_str(b->selector, b->selector_n);
+        const struct core_name *name =
+            is_own(&match->ref) ? core_name_get(m, org_id, &match->ref.instance) : NULL;
+        if (name)
+            match->instance = core_str(name->text, name->text_n);
+    }
+    for (uint32_t i = 0; i < matches->n && m->group.level >= PROTO_LEVEL_DEFAULTS; i++) {
+        const struct core_budget *b = matches->e[i].budget;
+        matches->e[i].replaced = b && core_budget_is_default(b) && is_replaced_in(matches, b);
+    }
+}
+
+/* ---- whether they allow it ---- */
+/* Adds a field of the pool to the same field of the counter. */
+#define WITH_POOL(match, field)                                                                    \
+    core_add_capped((match)->counter ? (match)->counter->field : 0,                                \
+                    (match)->pool ? (match)->pool->field : 0)
+
+int64_t core_budget_spent(const struct core_budget_match *match)
+{
+    return core_add_capped(WITH_POOL(match, spent), match->ahead);
+}
+
+int64_t core_budget_held(const struct core_budget_match *match)
+{
+    return WITH_POOL(match, held);
+}
+
+static int64_t unconfirmed_of(const struct core_budget_match *match)
+{
+    return WITH_POOL(match, unconfirmed);
+}
+
+int64_t core_budget_open(const struct core_budget_match *match)
+{
+    return core_budget_held(match) - unconfirmed_of(match);
+}
+
+/* A new hold leaves free half of what the growing ones hold, so that running calls can finish. */
+static int64_t spared(bool running, const struct core_budget_match *match)
+{
+    return running || match->inside || !match->counter ? 0 : match->counter->growing / 2;
+}
+
+static int64_t raised(const struct core_budget_match *match)
+{
+    return core_counter_raised(match->budget, match->counter);
+}
+
+int64_t core_budget_limit(const struct core_budget_match *match)
+{
+    return core_add_capped(match->budget->limit, raised(match));
+}
+
+static int64_t headroom(const struct core_budget_match *match)
+{
+    const int64_t used = core_add_capped(core_budget_spent(match), core_budget_held(match));
+    return core_budget_limit(match) - core_add_capped(used, match->aside);
+}
+
+int64_t core_budget_headroom(const struct core_budget_match *match)
+{
+    return headroom(match);
+}
+
+/* Which of two refusing budgets is named: the one with less headroom, then the narrower scope, then
+ * the lower number. */
+static bool tighter(const struct core_budget_match *a, const struct core_budget_match *b)
+{
+    if (headroom(a) != headroom(b))
+        return headroom(a) < headroom(b);
+    if (a->budget->scope != b->budget->scope)
+        return a->budget->scope > b->budget->scope;
+    return a->ref.budget < b->ref.budget;
+}
+
+struct proto_str core_budget_instance(const struct core_budget_match *match)
+{
+    const struct core_budget *b = match->budget;
+    if (core_budget_is_shared(&match->ref) /* the counter is not this caller's */ ||
+        b->scope == PROTO_SCOPE_member)
+        return no_name;
+    return b->wildcard ? match->instance : core_str(b->selector, b->selector_n);
+}
+
+/* A list with the pattern `*` counts every model, so its refusal reads like that of a plain budget. */
+static bool leaves_models_out(const struct core_machine *m, const struct core_budget *b)
+{
+    struct proto_allowed patterns[PROTO_MAX_allowed];
+    if (m->group.level < PROTO_LEVEL_ALL_MODELS)
+        return b->models_bytes != 0;
+    const uint32_t n = core_models_of_budget(b, patterns);
+    for (uint32_t i = 0; i < n; i++)
+        if (proto_str_eq(patterns[i].model, proto_str_of("*")))
+            return false;
+    return n > 0;
+}
+
+static enum proto_code refuse(struct core_machine *m, const struct core_budget_match *match,
+                              const struct proto_uuid *org, int64_t amount, struct proto_result *r)
+{
+    const struct core_budget *b = match->budget;
+    const int64_t limit = core_budget_limit(match);
+    const enum proto_code code =
+        core_budget_code(amount, limit, core_budget_spent(match), unconfirmed_of(match));
+    *r = (struct proto_result){.code = (uint16_t)code, .shape = PROTO_SHAPE_refused};
+    r->body.refused = (struct proto_refused){
+        .org = *org,
+        .budget = match->ref.budget,
+        .scope = b->scope,
+        .subject = core_budget_subject(b, &match->ref),
+        .instance = core_name_of(m, org, b->scope, b->subject, core_budget_instance(match)),
+        .shared = core_budget_is_shared(&match->ref),
+        .label = core_str(b->label, b->label_n),
+        .window = b->window,
+        .spent = core_budget_spent(match),
+        .held = core_add_capped(core_budget_held(match), match->aside),
+        .set_aside = match->aside,
+        .unconfirmed = unconfirmed_of(match),
+        .limit = limit,
+        .needed = amount,
+        .reset_us = match->window.end_us == INT64_MAX ? 0 : match->window.end_us,
+        .status = b->status,
+        .narrowed = leaves_models_out(m, b),
+        .of_others = match->of_others};
+    return code;
+}
+
+static bool blocks(const struct core_budget_match *match)
+{
+    return match->budget && match->budget->mode != PROTO_MODE_alert_only && !match->replaced;
+}
+
+/* What a reserve or extend of this amount adds to the counter. */
+static int64_t needed_of(const struct core_budget_match *match, int64_t amount)
+{
+    return match->of_others ? match->part : amount;
+}
+
+static inline bool refuses(const struct core_budget_match *match, bool running, int64_t needed)
+{
+    return blocks(match) && needed > headroom(match) - spared(running, match) && needed > 0;
+}
+
+bool core_budget_refuses(const struct core_budget_match *match, int64_t needed)
+{
+    return refuses(match, false, needed);
+}
+
+int64_t core_budget_free(const struct core_budget_match *match)
+{
+    return blocks(match) ? headroom(match) - spared(false, match) : INT64_MAX;
+}
+
+/* Returns proto_refused.reset_room. A raise ends with its window, but child keys may outlast it. */
+static int64_t room_at(const struct core_budget_matches *matches, int64_t reset_us)
+{
+    int64_t room = INT64_MAX;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        if (!blocks(match))
+            continue;
+        if (match->window.end_us <= reset_us)
+            room = MIN(room, match->budget->limit - match->aside);
+        else
+            room = MIN(room, headroom(match));
+    }
+    return MAX(room, 1);
+}
+
+enum proto_code core_budget_check(struct core_machine *m, const struct core_budget_matches *matches,
+                                  const struct proto_uuid *org, int64_t amount,
+                                  struct proto_result *r)
+{
+    const struct core_budget_match *tightest = NULL;
+    for (uint32_t i = 0; i < matches->n && amount > 0; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        const int64_t needed = needed_of(match, amount);
+        if (refuses(match, matches->running, needed) && (!tightest || tighter(match, tightest)))
+            tightest = match;
+    }
+    if (!tightest)
+        return PROTO_OK;
+    const enum proto_code code = refuse(m, tightest, org, needed_of(tightest, amount), r);
+    if (m->group.level >= PROTO_LEVEL_GROWTH_ROOM)
+        r->body.refused.growth_room = spared(matches->running, tightest);
+    if (m->group.level >= PROTO_LEVEL_RESET_ROOM && r->body.refused.reset_us != 0)
+        r->body.refused.reset_room = room_at(matches, r->body.refused.reset_us);
+    return code;
+}
+
+struct core_budget_left core_budget_left_of(const struct core_budget_match *match)
+{
+    const int64_t left = headroom(match), end_us = match->window.end_us;
+    return (struct core_budget_left){.budget = match->ref.budget,
+                                     .window = match->budget->window,
+                                     .limit = core_budget_limit(match),
+                                     .left = left > 0 ? left : 0,
+                                     .reset_us = end_us == INT64_MAX ? 0 : end_us};
+}
+
+struct core_budget_left core_budget_left(const struct core_budget_matches *matches)
+{
+    const struct core_budget_match *tightest = NULL;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        const struct core_budget *b = match->budget;
+        if ((b->scope == PROTO_SCOPE_key || b->scope == PROTO_SCOPE_member) && blocks(match) &&
+            b->limit != PROTO_NO_LIMIT && (!tightest || tighter(match, tightest)))
+            tightest = match;
+    }
+    if (!tightest)
+        return (struct core_budget_left){0};
+    return core_budget_left_of(tightest);
+}
+
+bool core_budget_above_soft(const struct core_budget_match *match, int64_t amount)
+{
+    const int64_t soft = core_add_capped(match->budget->soft_limit, raised(match));
+    const int64_t needed = needed_of(match, amount);
+    if (match->budget->soft_limit <= 0 || needed <= 0 || match->replaced)
+        return false;
+    const int64_t held = core_budget_held(match) - WITH_POOL(match, optional);
+    return needed > soft - core_add_capped(core_budget_spent(match), held);
+}
+
+int64_t core_budget_room(const struct core_budget_matches *matches)
+{
+    int64_t room = INT64_MAX;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        if (!blocks(match) || match->of_others)
+            continue;
+        const int64_t left = headroom(match) - spared(matches->running, match);
+        if (left < room)
+            room = left;
+    }
+    return room > 0 ? room : 0;
+}
+
+int64_t core_budget_room_if_doubled(const struct core_budget_matches *matches)
+{
+    int64_t room = INT64_MAX;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        if (blocks(match) && !match->of_others)
+            room = MIN(room, core_add_capped(headroom(match), core_budget_limit(match)));
+    }
+    return MAX(room, 0);
+}
+
+int64_t core_budget_unspent(const struct core_budget_matches *matches)
+{
+    int64_t least = INT64_MAX;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        if (!blocks(match) || match->of_others || match->budget->limit == PROTO_NO_LIMIT)
+            continue;
+        const int64_t gone = core_add_capped(core_budget_spent(match), unconfirmed_of(match));
+        const int64_t unspent = core_budget_limit(match) - core_add_capped(gone, match->aside);
+        if (unspent < least)
+            least = unspent;
+    }
+    return least;
+}
+
+/* ---- counters ---- */
+struct core_counter *core_budget_use(struct core_machine *m, const struct proto_uuid *org_id,
+                                     struct core_budget_match *match)
+{
+    int64_t until_us = core_on_clock(m, match->window.end_us);
+    bool made = !match->counter;
+    if (made) {
+        struct core_key k;
+        core_key_org_bytes(&k, CORE_TABLE_counter, org_id, &match->ref, sizeof match->ref);
+        match->counter = core_put(m, &k, sizeof *match->counter);
+    }
+    if (match->counter->used_until_us < until_us && is_own(&match->ref))
+        core_name_use(m, org_id, &match->ref.instance, match->instance, until_us, made);
+    match->counter->used_until_us = until_us;
+    core_touch(m, match->counter);
+    return match->counter;
+}
+
+static void move_to_pool(struct core_machine *m, const struct core_subject *s,
+                         struct core_budget_match *match)
+{
+    const struct core_short_hash instance = core_pool_instance();
+    const int64_t part = match->part;
+    core_budget_find_instance(m, &s->org_id, s->org, match->budget, &instance, match);
+    match->of_others = true;
+    match->part = part;
+}
+
+void core_budget_hold(struct core_machine *m, const struct core_subject *s,
+                      struct core_budget_matches *matches, int64_t amount, int64_t optional,
+                      struct core_hold *h)
+{
+    uint8_t bits = 0;
+    if (amount > optional && m->group.level >= PROTO_LEVEL_REFUSING)
+        bits = core_amount_bits(amount - optional);
+    for (uint32_t i = 0; i < matches->n; i++) {
+        struct core_budget_match *match = &matches->e[i];
+        if (match->of_others)
+            match->part += optional;
+        if (match->pooled)
+            move_to_pool(m, s, match);
+        struct core_counter *c = core_budget_use(m, &s->org_id, match);
+        if (match->ahead > 0)
+            c->spent =
+                core_add_capped(c->spent, core_counter_ahead(m, &s->org_id, s->org, match->budget,
+                                                             &match->ref, true));
+        c->times_set = m->group.times_set;
+        c->held += needed_of(match, amount);
+        if (h->grows && !match->of_others)
+            c->growing += amount;
+        c->open++;
+        if (bits != 0)
+            c->admitted_bits = bits;
+        h->counter[i] = match->ref;
+        if (c->revision != match->budget->revision || match->replaced)
+            core_threshold_look(m, &s->org_id, &match->ref, c);
+        core_threshold_spent(m, &s->org_id, &match->ref, c);
+    }
+    h->counters = (uint8_t)matches->n;
+    if (!matches->has_parts)
+        return;
+    h->candidate |= CORE_HOLD_HAS_PARTS;
+    for (uint32_t i = 0; i < matches->n; i++)
+        core_hold_parts(h)[i] = needed_of(&matches->e[i], CORE_PART_ALL);
+}
+
+void core_budget_add(struct core_machine *m, const struct core_budget_matches *matches,
+                     int64_t amount, int64_t growing)
+{
+    for (uint32_t i = 0; i < matches->n; i++) {
+        struct core_counter *counter = matches->e[i].counter;
+        if (!counter || matches->e[i].of_others)
+            continue;
+        counter->held += amount;
+        counter->growing += growing;
+        core_touch(m, counter);
+    }
+}
+
+/* The i-th counter of a hold. NULL: the machine has failed. */
+static struct core_counter *counter_of(struct core_machine *m, const struct proto_uuid *org_id,
+                                       const struct core_hold *h, unsigned i)
+{
+    struct core_counter *c = core_counter_get(m, org_id, &h->counter[i]);
+    if (c)
+        core_touch(m, c);
+    else
+        core_fail(m, -EIO, "a hold's counter is missing: the state is damaged");
+    return c;
+}
+
+static inline int64_t held_in(const struct core_hold *h, unsigned i)
+{
+    return core_hold_is_part(h, i) ? core_hold_parts(h)[i] : core_hold_amount(h);
+}
+
+void core_budget_add_optional(struct core_machine *m, const struct proto_uuid *org_id,
+                              const struct core_hold *h, int64_t more)
+{
+    struct core_counter *c;
+    for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++)
+        c->optional += more;
+}
+
+void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
+                           const struct core_hold *h)
+{
+    struct core_counter *c;
+    for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
+        c->unconfirmed += held_in(h, i);
+        if (h->grows && !core_hold_is_part(h, i))
+            c->growing -= core_hold_amount(h);
+    }
+}
+
+void core_budget_add_unconfirmed(struct core_machine *m, const struct proto_uuid *org_id,
+                                 struct core_hold *h, int64_t more)
+{
+    struct core_counter *c;
+    for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
+        c->held += more;
+        c->unconfirmed += more;
+    }
+    core_hold_add_to_parts(h, more);
+}
+
+/* What a hold has spent may stand in another counter since a cluster_set_time (counter.h). */
+static bool may_have_moved(const struct core_machine *m, const struct core_hold *h)
+{
+    return m->group.times_set != 0 && h->created_us <= m->group.set_clock_us;
+}
+
+void core_budget_correct(struct core_machine *m, const struct proto_uuid *org_id,
+                         const struct core_hold *h, int64_t given_back, const int64_t *others)
+{
+    if (may_have_moved(m, h)) /* It stays counted, so that no budget allows more than its limit. */
+        return;
+    for (unsigned i = 0; i < h->counters; i++) {
+        const int64_t less = core_hold_is_part(h, i) ? held_in(h, i) - others[i] : given_back;
+        if (less <= 0) /* a hold of $0 may have no counter any more */
+            continue;
+        struct core_counter *c = counter_of(m, org_id, h, i);
+        if (!c)
+            return;
+        c->spent -= less;
+        if (m->group.level >= PROTO_LEVEL_RECOUNT) /* A recount may have dropped the charge. */
+            c->spent = MAX(c->spent, 0);
+        core_threshold_look(m, org_id, &h->counter[i], c);
+    }
+}
+
+void core_budget_charge_more(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_hold *h, int64_t more, const int64_t *others)
+{
+    if (may_have_moved(m, h))
+        return;
+    for (unsigned i = 0; i < h->counters; i++) {
+        int64_t assumed = core_hold_amount(h);
+        int64_t added = more;
+        if (core_hold_is_part(h, i)) {
+            assumed = held_in(h, i) - more;
+            added = MIN(others[i] - assumed, more);
+        }
+        if (assumed == 0 || added <= 0) /* a hold of $0 may have no counter any more */
+            continue;
+        struct core_counter *c = counter_of(m, org_id, h, i);
+        if (!c)
+            return;
+        c->spent = core_add_capped(c->spent, added);
+        if (!core_hold_is_part(h, i))
+            c->overrun = core_add_capped(c->overrun, added);
+        core_threshold_spent(m, org_id, &h->counter[i], c);
+    }
+}
+
+/* A name that was charged nothing gives its counter back: names are free to make up, and so are
+ * calls that the provider refuses. */
+static void forget_unused(struct core_machine *m, const struct proto_uuid *org_id,
+                          const struct core_counter_ref *ref, struct core_counter *c)
+{
+    if (c->open != 0 || c->spent != 0 || !is_own(ref))
+        return;
+    if (c->raised != 0) {
+        const struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, org_id, ref->budget);
+        if (!b || core_counter_raised(b, c) != 0)
+            return;
+    }
+    core_name_leave(m, org_id, &ref->instance);
+    core_drop(m, c);
+}
+
+void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
+                     const struct core_hold *h, int64_t spent, int64_t overrun,
+                     const int64_t *others)
+{
+    struct core_counter *c;
+    for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
+        const bool whole = !core_hold_is_part(h, i);
+        const int64_t held = held_in(h, i), counted = whole ? spent : others[i];
+        c->held -= held;
+        c->open--;
+        if (c->used_until_us < m->at.clock_us)
+            c->used_until_us = m->at.clock_us;
+        if (h->state == CORE_HOLD_UNCONFIRMED)
+            c->unconfirmed -= held;
+        else if (h->grows && whole)
+            c->growing -= held;
+        if (c->spent == 0 && counted > 0 && is_own(&h->counter[i]))
+            core_name_charge(m, org_id, &h->counter[i].instance);
+        c->spent = core_add_capped(c->spent, counted);
+        if (whole)
+            c->overrun = core_add_capped(c->overrun, overrun);
+        core_threshold_spent(m, org_id, &h->counter[i], c);
+        forget_unused(m, org_id, &h->counter[i], c);
+    }
+}

@@ -1,0 +1,285 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The queries that list budgets with what they have counted.
+ */
+#include "ledger/core/budget/budget_added.h"
+#include "ledger/core/budget/budget_check.h"
+#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_state.h"
+#include "ledger/core/budget/refusing.h"
+#include "ledger/core/models.h"
+#include "ledger/core/name.h"
+#include "ledger/core/page.h"
+#include "ledger/core/people/user.h"
+
+/* The user whose personal key asks; 0: none. */
+static uint32_t asking_user(struct page *p)
+{
+    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, p->who.key);
+    return key ? key->user : 0;
+}
+
+static bool binds_member(struct page *p, const struct core_budget *b, uint32_t user)
+{
+    if (b->scope != PROTO_SCOPE_member || b->deleted || user == 0)
+        return false;
+    return b->wildcard ? !core_budget_is_replaced(p->m, &p->q->org, b, user) : b->subject == user;
+}
+
+/* Returns the budgets of the org, a team or a key, or NULL if there are none. */
+static const struct core_budget_index *budgets_of(struct page *p, uint8_t scope, uint32_t subject)
+{
+    struct core_key k;
+    core_key_budget_index(&k, &p->q->org, scope, false, subject, core_str("", 0));
+    return core_get(p->m, &k);
+}
+
+/* Names `b` in a member's row, if it leaves that member less than what the row names so far. */
+static void compare_binding(struct page *p, struct core_budget *b, struct proto_budget_row *v)
+{
+    struct core_budget_match match;
+    struct proto_budget_row other = {0};
+    if (!b || b->deleted || b->number == v->budget || !core_budget_is_ceiling(b))
+        return;
+    if (b->scope == PROTO_SCOPE_member && !binds_member(p, b, v->member))
+        return;
+    core_budget_find_member(p->m, &p->q->org, p->org, b, v->member, &match);
+    core_budget_state(p, &match, &other);
+    if (other.left >= (v->binding != 0 ? v->binding_left : v->left))
+        return;
+    v->binding = b->number;
+    v->binding_scope = b->scope;
+    v->binding_name = core_str("", 0);
+    if (b->scope == PROTO_SCOPE_team)
+        v->binding_name = core_page_name(p, PROTO_SCOPE_team, b->subject);
+    v->binding_window = b->window;
+    v->binding_left = other.left;
+    v->binding_reset_us = core_budget_left_of(&match).reset_us;
+    v->binding_refuses = other.refusing_since_us != 0 || other.left == 0;
+}
+
+static void add_binding(struct page *p, struct proto_budget_row *v)
+{
+    const struct proto_uuid *org = &p->q->org;
+    const struct core_user *u = core_user_live(p->m, org, v->member);
+    if (!u)
+        return;
+    const struct core_budget_index *const lists[] = {
+        core_member_budgets(p->m, org, v->member), core_team_defaults(p->m, org, u->team),
+        core_member_budgets(p->m, org, 0), budgets_of(p, PROTO_SCOPE_team, u->team),
+        budgets_of(p, PROTO_SCOPE_org, 0)};
+    for (size_t k = 0; k < sizeof lists / sizeof lists[0]; k++)
+        for (uint32_t i = 0; lists[k] && i < lists[k]->n; i++)
+            compare_binding(p, core_get_numbered(p->m, CORE_TABLE_budget, org, lists[k]->budget[i]),
+                            v);
+}
+
+/* If `counts` is set, the row describes the counter of `found`. Otherwise it sums up a `*` budget. */
+static void fill_row(struct page *p, struct core_budget_match *found, struct proto_str name,
+                     bool counts, struct proto_budget_row *v)
+{
+    struct core_budget *b = found->budget;
+    *v = (struct proto_budget_row){.budget = b->number,
+                                   .generation = b->generation,
+                                   .deleted = b->deleted,
+                                   .scope = b->scope,
+                                   .subject = b->subject,
+                                   .selector = core_str(b->selector, b->selector_n),
+                                   .name = name,
+                                   .window = b->window,
+                                   .limit = b->limit,
+                                   .left = b->limit,
+                                   .soft_limit = b->soft_limit,
+                                   .mode = b->mode,
+                                   .status = b->status,
+                                   .label = core_str(b->label, b->label_n),
+                                   .window_start_us = found->window.start_us,
+                                   .reset_us =
+                                       found->window.end_us == INT64_MAX ? 0 : found->window.end_us,
+                                   .downgrade_to = core_str(b->downgrade, b->downgrade_n),
+                                   .rpm = b->rpm,
+                                   .forecast_alert = b->forecast_alert,
+                                   .alerts = core_str((const char *)b->alerts, b->alerts_n)};
+    if (name.n == 0)
+        v->name = core_name_of(p->m, &p->q->org, b->scope, b->subject, v->selector);
+    if (b->scope == PROTO_SCOPE_key) {
+        const struct core_apikey *key =
+            core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, b->subject);
+        v->key_revoked = key && key->revoked;
+    }
+    v->models.n = core_models_of_budget(b, v->models.e);
+    if (b->scope == PROTO_SCOPE_member)
+        v->member = core_budget_subject(b, &found->ref);
+    v->address = core_user_address(p->m, &p->q->org, v->member);
+    const struct core_user *member = core_user_get(p->m, &p->q->org, v->member);
+    if (member)
+        v->member_team = core_team_if_live(p->m, &p->q->org, member->team);
+    v->team = b->team;
+    v->replaceable = b->replaceable;
+    v->may_add = b->may_add != 0;
+    v->stays_added = core_budget_stays_added(b);
+    if (b->team != 0)
+        v->team_name = core_page_name(p, PROTO_SCOPE_team, b->team);
+    if (counts)
+        core_budget_state(p, found, v);
+    else if (!b->deleted)
+        core_budget_state_of_each(p, b, v);
+    if (counts && found->counter) { /* The state and the forecast go by the sum. */
+        v->written_off = found->counter->written_off;
+        v->spent -= v->written_off;
+    }
+    if (binds_member(p, b, v->member) && core_machine_level(p->m) >= PROTO_LEVEL_BINDING)
+        add_binding(p, v);
+}
+
+static bool add_row(struct page *p, struct core_budget_match *found, struct proto_str name,
+                    bool counts)
+{
+    struct proto_budget_row v;
+    fill_row(p, found, name, counts, &v);
+    if (p->q->kind == PROTO_QUERY_refusing && v.refusing_since_us == 0)
+        return true;
+    RETURN_ROW(p, budget_row, &v)
+}
+
+/* name, user: whose counter is shown, if the budget has one for each. */
+static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name, uint32_t user)
+{
+    struct core_budget *b = core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, number);
+    struct core_budget_match found;
+    if (!b)
+        return true;
+    if (p->who.role == PROTO_ROLE_key) {
+        user = asking_user(p);
+        const bool of_this_key = b->scope == PROTO_SCOPE_key && b->subject == p->who.key;
+        if (!of_this_key && !binds_member(p, b, user))
+            return true;
+    }
+    if (b->scope == PROTO_SCOPE_member) {
+        core_budget_find_member(p->m, &p->q->org, p->org, b, user, &found);
+        return add_row(p, &found, core_str("", 0), !b->wildcard || user != 0);
+    }
+    core_budget_find(p->m, &p->q->org, p->org, b, name, &found);
+    return add_row(p, &found, name, !b->wildcard || name.n > 0);
+}
+
+static bool budget_row(struct page *p, uint32_t number)
+{
+    return budget_row_of(p, number, core_str("", 0), 0);
+}
+
+static void list_binding(struct page *p, const struct core_budget_index *index, uint32_t user)
+{
+    for (uint32_t i = 0; index && i < index->n; i++) {
+        const struct core_budget *b =
+            core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, index->budget[i]);
+        if (b && binds_member(p, b, user))
+            (void)budget_row_of(p, b->number, core_str("", 0), user);
+    }
+}
+
+/* A page has all rows of a member, or none. */
+static bool list_of_member(struct page *p, uint32_t user)
+{
+    enum { ROWS_MAX = 3 * CORE_BUDGETS_PER_SUBJECT, BYTES_MAX = ROWS_MAX * CORE_ROW_MAX };
+    if (p->n + ROWS_MAX > PROTO_ANSWER_ROWS || p->rows.n + BYTES_MAX > p->rows.cap)
+        return false;
+    list_binding(p, core_member_budgets(p->m, &p->q->org, user), user);
+    const struct core_user *u = core_user_get(p->m, &p->q->org, user);
+    if (u)
+        list_binding(p, core_team_defaults(p->m, &p->q->org, u->team), user);
+    list_binding(p, core_member_budgets(p->m, &p->q->org, 0), user);
+    return true;
+}
+
+static void list_of_key(struct page *p)
+{
+    const struct core_budget_index *index = budgets_of(p, PROTO_SCOPE_key, p->who.key);
+    for (uint32_t i = 0; index && i < index->n; i++)
+        (void)budget_row(p, index->budget[i]);
+}
+
+static void list_caps(struct page *p, const struct core_budget_index *index)
+{
+    for (uint32_t i = 0; index && i < index->n; i++) {
+        struct core_budget_match found;
+        struct core_budget *b =
+            core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, index->budget[i]);
+        if (!b || b->deleted || !core_budget_is_ceiling(b))
+            continue;
+        core_budget_find(p->m, &p->q->org, p->org, b, core_str("", 0), &found);
+        (void)add_row(p, &found, core_str("", 0), true);
+    }
+}
+
+static void list_wider(struct page *p)
+{
+    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, p->who.key);
+    if (!key || key->user == 0 || p->who.child || core_machine_level(p->m) < PROTO_LEVEL_BINDING)
+        return;
+    list_caps(p, budgets_of(p, PROTO_SCOPE_team, key->team));
+    list_caps(p, budgets_of(p, PROTO_SCOPE_org, 0));
+}
+
+static void read_budgets(struct page *p)
+{
+    const bool of_key = p->who.role == PROTO_ROLE_key && p->q->of != 0;
+    const uint32_t user = of_key ? asking_user(p) : p->q->of;
+    if (of_key)
+        list_of_key(p);
+    if (p->q->of == 0) {
+        core_page_list(p, p->org->budgets, budget_row);
+    } else if (core_user_get(p->m, &p->q->org, user)) {
+        (void)list_of_member(p, user);
+    }
+    if (of_key && p->q->of == PROTO_BUDGETS_WIDER)
+        list_wider(p);
+}
+
+const struct core_reader core_read_budgets = {.rows = read_budgets};
+
+static void read_budget(struct page *p)
+{
+    (void)budget_row_of(p, p->q->of, p->q->name, core_member_named(p->q->name));
+    if (p->n == 0)
+        p->code = PROTO_BUDGET_UNKNOWN;
+}
+
+const struct core_reader core_read_budget = {.rows = read_budget};
+
+static bool list_of_live_member(struct page *p, uint32_t user)
+{
+    const struct core_user *u = core_user_live(p->m, &p->q->org, user);
+    return !u || !core_sight_covers(p->sight, user, u->team) || list_of_member(p, user);
+}
+
+static void read_member_budgets(struct page *p)
+{
+    core_page_list(p, core_people_get(p->m, &p->q->org)->users, list_of_live_member);
+}
+
+const struct core_reader core_read_member_budgets = {.rows = read_member_budgets};
+
+static void list_refused(struct page *p, struct core_budget *b)
+{
+    struct core_streak_walk walk = core_streak_walk(p->m, &p->q->org, p->org, b);
+    struct core_budget_match found;
+    for (uint32_t i = 0; core_streak_next(p->m, &p->q->org, p->org, b, &walk, &found); i++) {
+        if (i >= p->after && !add_row(p, &found, found.instance, true)) {
+            p->next = i;
+            return;
+        }
+    }
+}
+
+static void read_refusing(struct page *p)
+{
+    if (p->q->of == 0) {
+        core_page_list(p, p->org->budgets, budget_row);
+        return;
+    }
+    struct core_budget *b = core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, p->q->of);
+    if (b != NULL)
+        list_refused(p, b);
+}
+
+const struct core_reader core_read_refusing = {.rows = read_refusing};

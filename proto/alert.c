@@ -1,9 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-#include "proto/alert.h"
-
-#include "proto/fields.h"
-
-PROTO_DEFINE_NAME(proto_alert_name, PROTO_ALERTS)
-PROTO_DEFINE_NAME(proto_channel_name, PROTO_CHANNELS)
-PROTO_DEFINE_NAME(proto_courier_name, PROTO_COURIERS)
-PROTO_DEFINE_NAME(proto_channel_state_name, PROTO_CHANNEL_STATES)
