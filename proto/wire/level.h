@@ -114,6 +114,12 @@ enum {
     PROTO_LEVEL_CHARGED_CALLS = 21, /* usage counts the charged calls, and sorts calls by cost */
     PROTO_LEVEL_TEAM_HEIR = 21,     /* a deleted team can pass its invitations to another team */
     PROTO_LEVEL_ALL_MODELS = 21,    /* a budget for the models `*` refuses like a plain budget */
+    PROTO_LEVEL_KEY_DEFAULTS = 21,  /* a default budget for each key of an org or a team */
+    PROTO_LEVEL_KEY_CUSTOMER = 21,  /* a lasting key can be bound to a customer */
+    PROTO_LEVEL_MANY_KEYS = 21,     /* an org may have more keys, and their labels have an index */
+    PROTO_LEVEL_REPEATS = 21,       /* a repeated admin request gets the answer of the first one */
+    PROTO_LEVEL_ALERT_BATCHES = 21, /* one webhook carries many alerts */
+    PROTO_LEVEL_REQUEST_IDS = 21,   /* a call can be found by its provider's request ID */
     PROTO_LEVEL_FLOOR = 20,         /* the level of the previous release */
     PROTO_LEVEL_LATEST = 21,
     PROTO_LEVEL_MAX = UINT16_MAX

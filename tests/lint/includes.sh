@@ -3,12 +3,16 @@
 # Dependencies run one way. Each part below is a stack of folders: a file may include from its own
 # folder and from those before it, and from the parts that `uses` names. Reads every quoted #include.
 # A file that a stack names stands there, apart from its folder. An unnamed folder is part of its parent.
+# Folders that a + joins stand side by side, and may include each other. proto/ has no loose files.
 set -euo pipefail
 . "$(dirname "$0")/files.sh"
 
 declare -A stack=(
-    [proto]='proto/base proto proto/provider proto/prices proto/args proto/admin proto/net proto/http proto/metrics proto/client'
-    [ledger]='ledger/store ledger/core ledger/raft ledger/report ledger/usage ledger/attention ledger/node ledger/copy ledger/daily ledger/migrate ledger/server ledger'
+    [proto]='proto/base proto/rules/money.h proto/text+proto/wire proto/models proto/rules
+        proto/message proto/wire/level.c proto/secret proto/status/health.h
+        proto/provider proto/prices proto/args proto/admin
+        proto/net proto/http proto/metrics proto/client proto/status'
+    [ledger]='ledger/store ledger/core+ledger/core/budget ledger/raft ledger/report ledger/usage ledger/attention ledger/node ledger/copy ledger/daily ledger/migrate ledger/server ledger'
     [edge]='edge/scan edge/web edge/fetch edge/journal edge/cloud edge/target edge/service edge/courier edge/oidc edge/base edge/shared edge/trace edge/audio edge/dialect edge/guard edge/translate edge/mirror edge/stage edge/cost edge/money edge/settle edge/hold edge/exchange edge/serve edge/batch/poller edge/batch edge/admin edge/people edge/billing edge/litellm edge/scim edge/probe edge/providers edge/tls edge/report edge/handover edge'
     [tools]='tools/request tools/certs tools/hold tools/replay
         tools/ctl/ctl.h tools/ctl/init.h tools/ctl/notice.h tools/ctl/session_file.h
@@ -24,13 +28,15 @@ declare -A also=([tools/replay]='ledger/core ledger/store ledger/raft ledger/usa
 
 # level_of FILE: its part, the folder of the stack that holds it, and how high that stands.
 level_of() {
-    local part=${1%%/*} folder level=0
+    local part=${1%%/*} floor folder level=0
     place='' height=0
-    for folder in ${stack[$part]:-}; do
+    for floor in ${stack[$part]:-}; do
         level=$((level + 1))
-        if [[ $1/ == "$folder"/* ]] && [ ${#folder} -ge ${#place} ]; then
-            place=$folder height=$level
-        fi
+        for folder in ${floor//+/ }; do
+            if [[ $1/ == "$folder"/* ]] && [ ${#folder} -ge ${#place} ]; then
+                place=$folder height=$level
+            fi
+        done
     done
     [ -n "$place" ]
 }

@@ -17,8 +17,8 @@ plant() { # plant FILE LINE...
 }
 fresh() {
     rm -rf "${tree:?}"/*
-    plant proto/a.h "$spdx" '#include <stdint.h>' '#include "proto/b.h"'
-    plant ledger/core/hold.c "$spdx" '#include "proto/a.h"' '#include "budget.h"'
+    plant proto/rules/a.h "$spdx" '#include <stdint.h>' '#include "proto/base/b.h"'
+    plant ledger/core/hold.c "$spdx" '#include "proto/rules/a.h"' '#include "budget.h"'
     plant tools/ctl/host/disk.h "$spdx" '#include "tools/ctl/ctl.h"'
     plant tools/mock/main.c "$spdx" '#include "proto/http/server.h"'
     plant tools/run.sh '#!/bin/sh' '# SPDX-License-Identifier: Apache-2.0'
@@ -45,11 +45,11 @@ fails web.sh 'edge/web/app/a.js:1:innerHTML'
 plant edge/web/app/a.js "import 'https://cdn.example/chart.js';"
 fails web.sh 'a foreign host'
 fresh
-plant proto/a.h "$spdx" '#include "ledger/core/hold.h"'
-fails includes.sh 'proto/a.h:2: proto/ may not include ledger/core/hold.h'
+plant proto/rules/a.h "$spdx" '#include "ledger/core/hold.h"'
+fails includes.sh 'proto/rules/a.h:2: proto/rules/ may not include ledger/core/hold.h'
 fresh
-plant proto/base/b.h "$spdx" '#include "../a.h"'
-fails includes.sh 'proto/base/ may not include proto/a.h'
+plant proto/base/b.h "$spdx" '#include "../rules/a.h"'
+fails includes.sh 'proto/base/ may not include proto/rules/a.h'
 fresh
 plant ledger/core/hold.c "$spdx" '#include "../raft/pump.h"'
 fails includes.sh 'ledger/core/ may not include ledger/raft/pump.h'
@@ -69,8 +69,11 @@ fresh
 plant tools/ctl/ctl.h "$spdx" '#include "tools/ctl/host/disk.h"'
 fails includes.sh 'tools/ctl/ctl.h:2: tools/ctl/ may not include tools/ctl/host/disk.h'
 fresh
-plant elsewhere/x.c "$spdx" '#include "proto/a.h"'
+plant elsewhere/x.c "$spdx" '#include "proto/rules/a.h"'
 fails includes.sh 'elsewhere/x.c:2: no stack of folders'
+fresh
+plant proto/loose.c "$spdx" '#include "proto/rules/a.h"'
+fails includes.sh 'proto/loose.c:2: no stack of folders'
 
 fresh
 plant docs/a.md 'get it from registry.''npmjs.org'
