@@ -632,6 +632,11 @@ enum proto_cost_source {
     F(U32, took_ms, 0)                                                                             \
     F(U32, first_ms, 0)                                                                            \
     F(STR, provider, PROTO_NAME_MAX)
+/* request: the hash of the request ID that the client got (request_id.h); only for reports. It is 0
+ * if that ID is the hold's own. */
+#define PROTO_REQUEST(F)                                                                           \
+    F(LEVEL, request_ids, PROTO_LEVEL_REQUEST_IDS)                                                 \
+    F(U64, request, 0)
 /* head.org: the hold's org. class: enum proto_class.
  * factor_ppm: each price is multiplied by so many millionths (proto_price_scale); 0: by 1.
  * option: what the provider has billed beyond the hold's row, as "@us" or "+us". The row of both
@@ -657,7 +662,8 @@ enum { PROTO_OPTION_MAX = 31 };
     F(LEVEL, other_models, PROTO_LEVEL_OTHERS)                                                     \
     F(BIN, others, PROTO_OTHERS_BYTES)                                                             \
     F(BOOL, others_known, 0)                                                                       \
-    PROTO_TRIES(F)
+    PROTO_TRIES(F)                                                                                 \
+    PROTO_REQUEST(F)
 PROTO_DECLARE(settle)
 /* In batch_settle: the units of lines that have the same price points. input: the input units of one of
  * these lines. option: as above. factor_ppm: replaces the batch's if no row of an option prices the
@@ -673,7 +679,8 @@ PROTO_DECLARE(batch_group)
     F(SECRET, token, 0)                                                                            \
     F(U8, reason, 0)                                                                               \
     PROTO_ENDING(F)                                                                                \
-    PROTO_TRIES(F)
+    PROTO_TRIES(F)                                                                                 \
+    PROTO_REQUEST(F)
 PROTO_DECLARE(release)
 /* Calls of the key in head.cred that were refused without an entry in the log; only for reports.
  * status: of HTTP. reason: the error's code. code: enum proto_code, if it is one of the ledger's.

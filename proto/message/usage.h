@@ -69,7 +69,8 @@ const char *proto_call_order_name(unsigned order);
  * call to row: the query `calls` searches for one call, and gives its events the oldest first.
  * call: the id of its hold or of its refusal. Without that: index, place: the entry of its receipt,
  * and 1 + the ordinal; place 0: the calls that this entry has refused. row: also the row of this id.
- * order: an enum proto_call_order, for the query `calls`; 0: the latest first. */
+ * order: an enum proto_call_order, for the query `calls`; 0: the latest first.
+ * request: the search also finds the calls whose request ID has this hash (request_id.h). */
 #define PROTO_FIELDS_usage_query(F)                                                                \
     PROTO_USAGE_WHO(F)                                                                             \
     F(I64, since_us, 0)                                                                            \
@@ -89,11 +90,12 @@ const char *proto_call_order_name(unsigned order);
     F(U32, place, 0)                                                                               \
     F(U64, row, 0)                                                                                 \
     F(LEVEL, charged, PROTO_LEVEL_CHARGED_CALLS)                                                   \
-    F(U8, order, 0)
+    F(U8, order, 0)                                                                                \
+    F(U64, request, 0)
 PROTO_DECLARE(usage_query)
 static inline bool proto_usage_searches(const struct proto_usage_query *q)
 {
-    return !proto_uuid_none(&q->call) || q->index != 0 || q->row != 0;
+    return !proto_uuid_none(&q->call) || q->index != 0 || q->row != 0 || q->request != 0;
 }
 /* The PROTO_BY() of each column that tells the rows of its answer apart. */
 unsigned proto_usage_columns(const struct proto_usage_query *q);
@@ -146,7 +148,9 @@ PROTO_DECLARE(usage_row)
 int64_t proto_usage_charged_calls(const struct proto_usage_row *row);
 
 /* One event of a call. id: the same on every node; it rises with the log.
- * cause: of a refusal; none if an earlier release has stored it. tries: as in tries.h. */
+ * cause: of a refusal; none if an earlier release has stored it. tries: as in tries.h.
+ * bill: an encoded proto_bill (bill.h), which only the rows of a search have. */
+enum { PROTO_BILL_BYTES = 512 };
 #define PROTO_FIELDS_call_row(F)                                                                   \
     PROTO_USAGE_FIGURES(F)                                                                         \
     F(U64, id, 0)                                                                                  \
@@ -166,7 +170,9 @@ int64_t proto_usage_charged_calls(const struct proto_usage_row *row);
     F(LEVEL, attention, PROTO_LEVEL_ATTENTION)                                                     \
     F(BIN, tries, PROTO_TRIES_BYTES)                                                               \
     F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
-    F(STR, key_public, PROTO_PUBLIC_MAX)
+    F(STR, key_public, PROTO_PUBLIC_MAX)                                                           \
+    F(LEVEL, request_ids, PROTO_LEVEL_REQUEST_IDS)                                                 \
+    F(BIN, bill, PROTO_BILL_BYTES)
 PROTO_DECLARE(call_row)
 
 /* The last 60 seconds. negative_attempts: refused because the balance was too small. */
