@@ -337,7 +337,7 @@ static enum proto_code report_check(const struct proto_command *c)
         if (v->reports.e[i].outcome < PROTO_OUTCOME_DONE ||
             v->reports.e[i].outcome > PROTO_OUTCOME_DEAD)
             return PROTO_MALFORMED;
-    return core_valid_if(v->reports.n > 0 && v->holder != 0);
+    return core_valid_if(v->reports.n > 0 && v->holder != 0 && v->alike.n % 4 == 0);
 }
 
 static bool gives_up(const struct core_outbox_item *item, const struct proto_report *r)
@@ -389,6 +389,11 @@ static void report_run(struct core_machine *m, struct core_command *x)
         return;
     for (uint32_t i = 0; i < v->reports.n && m->failed == 0; i++)
         report_one(m, &v->reports.e[i]);
+    struct proto_report alike = v->reports.e[v->reports.n - 1];
+    for (uint32_t at = 0; at < v->alike.n && m->failed == 0; at += 4) {
+        alike.item = (uint32_t)base_get_be((const uint8_t *)v->alike.p + at, 4);
+        report_one(m, &alike);
+    }
     core_answer(x, PROTO_OK);
 }
 

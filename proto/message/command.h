@@ -45,6 +45,7 @@ enum {
     PROTO_ALERTS_MAX = 8,
     PROTO_SEALED_MAX = 1024, /* a channel's address, sealed by the vault */
     PROTO_MAX_report = 8,
+    PROTO_ALIKE_BYTES = 4000, /* bytes of `alike` in one outbox_report */
 };
 
 /* id: a UUIDv7 that the caller makes; every retry has the same.
@@ -844,10 +845,14 @@ PROTO_DECLARE(channel_test)
     F(BOOL, names_org, 0)                                                                          \
     F(LIST, troubles, trouble)
 PROTO_DECLARE(outbox_lease)
-/* Only from the holder of the lease. The ledger says when a failed item is tried again. */
+/* Only from the holder of the lease. The ledger says when a failed item is tried again.
+ * alike: further items that share the outcome and note of the last report, as big-endian numbers of
+ * four bytes. So all items of a failed message become due again at the same moment. */
 #define PROTO_FIELDS_outbox_report(F)                                                              \
     F(U64, holder, 0)                                                                              \
-    F(LIST, reports, report)
+    F(LIST, reports, report)                                                                       \
+    F(LEVEL, batches, PROTO_LEVEL_ALERT_BATCHES)                                                   \
+    F(BIN, alike, PROTO_ALIKE_BYTES)
 PROTO_DECLARE(outbox_report)
 /* Tries an item of the org again at once, whether it is dead or waits. item 0: all that are dead, of
  * one channel or (channel 0) of all. */

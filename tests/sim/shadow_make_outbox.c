@@ -3,6 +3,7 @@
  */
 #include "shadow_world.h"
 
+#include "proto/base/bytes.h"
 #include "proto/rules/alert.h"
 
 static struct proto_hash code(uint64_t n)
@@ -117,6 +118,15 @@ static void make_report(void)
             v->reports.e[v->reports.n++] = (struct proto_report){
                 item->number, (uint8_t)(one_in(20) ? PROTO_OUTCOME_DEAD : 1 + rnd(2)),
                 proto_str_of("503")};
+    }
+    uint8_t alike[4 * 12];
+    v->alike.p = (const char *)alike;
+    const bool has_alike = shadow_level(&w.shadow) >= PROTO_LEVEL_ALERT_BATCHES && one_in(3);
+    for (unsigned i = 0; has_alike && i < w.shadow.items && v->alike.n < sizeof alike; i++) {
+        if (w.shadow.item[i].number && one_in(3)) {
+            base_put_be(alike + v->alike.n, w.shadow.item[i].number, 4);
+            v->alike.n += 4;
+        }
     }
     if (v->holder && v->reports.n)
         make_send(&c);

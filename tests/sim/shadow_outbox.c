@@ -7,6 +7,7 @@
 #include "shadow_leads.h"
 
 #include "ledger/core/record.h"
+#include "proto/base/bytes.h"
 #include "proto/rules/alert.h"
 
 #include <stdio.h>
@@ -131,19 +132,26 @@ static void failed(const struct shadow *s, struct shadow_item *item, bool dead)
         item->due_us = (item->keep_us < s->clock_us ? s->clock_us : item->keep_us) + 1;
 }
 
+static void report_item(struct shadow *s, uint32_t number, unsigned outcome)
+{
+    struct shadow_item *item = item_find(s, number);
+    if (item && outcome == PROTO_OUTCOME_DONE)
+        item->there = false;
+    else if (item && !item->dead)
+        failed(s, item, outcome == PROTO_OUTCOME_DEAD);
+}
+
 static void report(struct shadow *s, const struct proto_outbox_report *v, struct proto_result *r)
 {
     if (v->holder != s->holder) {
         leased(s, PROTO_OUTBOX_LEASED, r);
         return;
     }
-    for (uint32_t i = 0; i < v->reports.n; i++) {
-        struct shadow_item *item = item_find(s, v->reports.e[i].item);
-        if (item && v->reports.e[i].outcome == PROTO_OUTCOME_DONE)
-            item->there = false;
-        else if (item && !item->dead)
-            failed(s, item, v->reports.e[i].outcome == PROTO_OUTCOME_DEAD);
-    }
+    for (uint32_t i = 0; i < v->reports.n; i++)
+        report_item(s, v->reports.e[i].item, v->reports.e[i].outcome);
+    for (uint32_t at = 0; at < v->alike.n; at += 4)
+        report_item(s, (uint32_t)base_get_be((const uint8_t *)v->alike.p + at, 4),
+                    v->reports.e[v->reports.n - 1].outcome);
     shadow_code(r, PROTO_OK);
 }
 
