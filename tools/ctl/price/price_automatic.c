@@ -112,7 +112,7 @@ int price_automatic_begin(struct ctl *c, enum price_turn *turn)
 
 /* ---- prices from another list ---- */
 
-/* A source may have only the start of the address (price_update.c). */
+/* A source may have only the start of the address (update_rows.c). */
 static bool is_from_default(const struct price_version *update)
 {
     const char *address = base_after(update->source, PRICE_UPDATE);
