@@ -17,6 +17,7 @@
 #include "ledger/core/people/key_maker.h"
 #include "ledger/core/people/standing.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/quota.h"
 #include "ledger/core/rules.h"
 
 #include <sys/param.h>
@@ -236,7 +237,7 @@ static void create_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_KEY_EXISTS);
         return;
     }
-    if (x->org->live_keys >= CORE_KEYS_MAX) {
+    if (x->org->live_keys >= core_keys_max(m)) {
         core_answer(x, PROTO_QUOTA_EXCEEDED);
         return;
     }

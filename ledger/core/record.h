@@ -114,7 +114,9 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   tried         org, hold id                        the target limits that counted a released hold
  *   mailed_refusal  as counter                        its last mailed refusal (refusal_mail.h)
  *   mail_count    org, day, budget, subject           the refusals that were mailed on that day
- *   shares        org                                 what its alerts have used (alert_share.h) */
+ *   shares        org                                 what its alerts have used (alert_share.h)
+ *   label         org, table, hash of a label         -> numbers of keys or budgets (label_index.h)
+ *   progress      org                                 how far its records are indexed and swept */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting, struct core_group, fixed, never)                                   \
     X(2, org, org, lasting, struct core_org, fixed, never)                                         \
@@ -201,10 +203,12 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(83, tried, org, brief, struct core_tried, checked, by_time)                                  \
     X(84, mailed_refusal, org, lasting, struct core_mailed_refusal, fixed, by_time)                \
     X(85, mail_count, org, lasting, struct core_mail_count, fixed, by_time)                        \
-    X(86, shares, org, lasting, struct core_shares, fixed, never)
+    X(86, shares, org, lasting, struct core_shares, fixed, never)                                  \
+    X(87, label, org, lasting, struct core_label, fixed, never)                                    \
+    X(88, progress, org, lasting, struct core_progress, fixed, never)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 86 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 88 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };
@@ -407,7 +411,8 @@ struct core_org {
     uint32_t items;                          /* in the outbox */
     uint32_t tokens, live_tokens;            /* admin tokens: the last number given out; how many */
     uint32_t max_rpm, max_tpm, max_parallel; /* the operator's; 0: none */
-    /* Live ones; a scope with 0 is not looked up. Those of members are counted in core_user. */
+    /* Live ones; a scope with 0 is not looked up. Those of members are counted in core_user.
+     * A count that has reached UINT16_MAX stays there. */
     uint16_t budgets_in_scope[PROTO_SCOPE_session + 1];
     uint16_t times_set;                         /* group.times_set when `kept` was written */
     uint16_t limit_scopes; /* on calls and tokens: a bit for each scope that has had any; 0: none */
@@ -1130,6 +1135,18 @@ struct core_shares {
     struct core_drops drops[CORE_DROP_CAUSES];
 };
 
+enum { CORE_LABEL_SHARERS = 31 };
+struct core_label {
+    uint32_t number[CORE_LABEL_SHARERS]; /* 0: a free place */
+    uint32_t is_crowded;                 /* More records have had the label than `number` holds. */
+};
+
+struct core_progress {
+    uint32_t indexed_keys, indexed_budgets; /* The table `label` covers these and lower numbers. */
+    uint32_t swept_budgets;                 /* The search for expired runs goes on after this one. */
+    uint32_t more_changes, changes_hour;    /* The changes beyond core_org.changes (allowance.h). */
+};
+
 /* Followed by the price points. */
 struct core_price {
     uint32_t max_input, max_output, points;
@@ -1275,6 +1292,8 @@ _Static_assert(sizeof(struct core_operator_org) == 136, "operator_org record");
 _Static_assert(sizeof(struct core_setting) == 144, "setting record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");
 _Static_assert(sizeof(struct core_shares) == 248, "shares record");
+_Static_assert(sizeof(struct core_label) == 128, "label record");
+_Static_assert(sizeof(struct core_progress) == 20, "progress record");
 _Static_assert(sizeof(struct proto_point) == 16, "price points are stored as they are");
 _Static_assert(sizeof(struct core_hold) + sizeof(uint64_t) + sizeof(struct core_hold_optional) +
                        CORE_HOLD_COUNTERS_ALL *

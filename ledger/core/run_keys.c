@@ -10,10 +10,11 @@
 #include "ledger/core/budget/run_budget.h"
 #include "ledger/core/key_block.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/quota.h"
 
 static bool lacks_room(struct core_machine *m, const struct core_command *x)
 {
-    const bool budgets_full = x->org->live_budgets >= CORE_BUDGETS_MAX;
+    const bool budgets_full = x->org->live_budgets >= core_budgets_max(m);
     if (x->c->head.kind == PROTO_CMD_budget_put)
         return budgets_full && x->c->body.budget_put.budget == 0;
     if (x->c->head.kind != PROTO_CMD_key_create)
@@ -21,7 +22,7 @@ static bool lacks_room(struct core_machine *m, const struct core_command *x)
     const struct proto_key_create *c = &x->c->body.key_create;
     const struct core_user *u =
         core_user_get(m, &x->org_id, c->member != 0 ? c->member : x->who.user);
-    return (budgets_full && c->window != 0) || x->org->live_keys >= CORE_KEYS_MAX ||
+    return (budgets_full && c->window != 0) || x->org->live_keys >= core_keys_max(m) ||
            (u && u->keys_n >= CORE_PERSONAL_KEYS_MAX);
 }
 

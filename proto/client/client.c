@@ -2,6 +2,7 @@
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
 #include "proto/client/client_state.h"
+#include "proto/message/hint.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -209,8 +210,11 @@ int ledger_client_query(struct ledger_client *c, const struct proto_query *query
     uint8_t bytes[PROTO_QUERY_EDGES_MAX];
     if (ledger_client_queued(c) >= LEDGER_QUEUED_MAX)
         return -EBUSY;
+    struct proto_query known = *query;
+    if (ledger_client_level(c) < PROTO_LEVEL_MANY_KEYS) /* An older node would refuse them. */
+        proto_query_drop_hints(&known.head);
     struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
-    if (!proto_query_put(&w, query))
+    if (!proto_query_put(&w, &known))
         return w.full ? -EMSGSIZE : -EINVAL;
     struct ledger_item *item = ledger_item_new(LEDGER_QUERY, timeout_ms, done, arg, bytes, w.n);
     if (!item)

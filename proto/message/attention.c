@@ -30,7 +30,7 @@ bool attention_is_of_cluster(unsigned kind)
     if (kind == ATTENTION_write_off || kind == ATTENTION_set_aside ||
         kind == ATTENTION_narrow_guardrail || kind == ATTENTION_dropped_alerts ||
         kind == ATTENTION_hidden_check || kind == ATTENTION_stuck_guardrail ||
-        kind == ATTENTION_lifted_default)
+        kind == ATTENTION_lifted_default || kind == ATTENTION_quota)
         return false;
     return kind < ATTENTION_channel || kind > ATTENTION_token;
 }

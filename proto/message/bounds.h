@@ -28,11 +28,13 @@ enum {
      * The ledger remembers at most this many such releases per org in ten minutes. */
     CORE_CANCELLED_MAX = 10000,
     /* An org may have this many API keys, not counting revoked ones. */
-    CORE_KEYS_MAX = 100000,
+    CORE_KEYS_MAX = 1000000,
+    CORE_OLD_KEYS_MAX = 100000, /* This bound applies below PROTO_LEVEL_MANY_KEYS. */
     CORE_TEAMS_MAX = 10000, /* An org may have this many teams. */
     /* An org may have this many budgets. From the feature level PROTO_LEVEL_REVOKED_KEYS on, the
      * budgets of revoked API keys do not count (see core_budget_scope_counts). */
-    CORE_BUDGETS_MAX = 10000,
+    CORE_BUDGETS_MAX = 250000,
+    CORE_OLD_BUDGETS_MAX = 10000, /* This bound applies below PROTO_LEVEL_MANY_KEYS. */
     /* One target, such as a particular team or customer, may have this many budgets. */
     CORE_BUDGETS_PER_SUBJECT = 8,
     CORE_HOLD_COUNTERS = 16, /* This many budgets may apply to one hold. */
@@ -59,6 +61,9 @@ enum {
     /* The admins of an org may make this many changes an hour. Further changes get
      * LIMIT_REQUESTS, except for changes that pause or revoke access. */
     CORE_CHANGES_MAX = 10000,
+    /* From PROTO_LEVEL_MANY_KEYS on, they may make this many for each key and budget of the org, if
+     * that is more. An org from self-service sign-up needs a deposit first. */
+    CORE_CHANGES_PER_RECORD = 4,
     /* An operator's session must open an org (command org_open) before it can read the org's data.
      * A session may have this many orgs open. Opening another org closes the one that was opened
      * first. */

@@ -8,7 +8,10 @@
  * of, name: which record the query is about, if it is about one.
  *
  * Long answers come in pages. `after`: the last number of the page before; 0: the first page.
- * `next`: pass it as `after` to get the next page; 0: there is none.
+ * `next`: pass it as `after` to get the next page; 0: there is none. A page may be empty although
+ * another one follows.
+ *
+ * The fields from `rows` on are *hints*, which keep a query cheap in a large org (hint.h).
  */
 #ifndef HOLDFAST_PROTO_MESSAGE_QUERY_H
 #define HOLDFAST_PROTO_MESSAGE_QUERY_H
@@ -24,6 +27,7 @@ enum {
     PROTO_QUERY_EDGES_MAX = PROTO_QUERY_MAX + PROTO_EDGE_REPORT_MAX, /* of the query `edges` */
     PROTO_ANSWER_MAX = 256 * 1024, /* bytes of one encoded answer */
     PROTO_ANSWER_ROWS = 256,       /* rows of one page */
+    PROTO_HINT_MAX = 256,          /* bytes of a text in a hint */
 };
 
 #define PROTO_FIELDS_query_head(F)                                                                 \
@@ -32,7 +36,14 @@ enum {
     F(SECRET, cred, 0)                                                                             \
     F(U64, after, 0)                                                                               \
     F(U32, of, 0)                                                                                  \
-    F(STR, name, PROTO_NAME_MAX)
+    F(STR, name, PROTO_NAME_MAX)                                                                   \
+    F(LEVEL, hints, PROTO_LEVEL_MANY_KEYS)                                                         \
+    F(U16, rows, 0)                                                                                \
+    F(BIN, label, PROTO_HINT_MAX)                                                                  \
+    F(BIN, search, PROTO_HINT_MAX)                                                                 \
+    F(U8, scope, 0)                                                                                \
+    F(U32, subject, 0)                                                                             \
+    F(BIN, selector, PROTO_HINT_MAX)
 PROTO_DECLARE(query_head)
 
 /* X(number, name, row, right, also). The asker needs one of the two rights (role.h); `none`, twice:
@@ -181,7 +192,8 @@ PROTO_DECLARE(identity)
  * title: as in people_set. A deleted org is `paused`, too. revision: as in a rebate.
  * debt: money that was taken back while calls hold it (ledger/core/billing/debt.h).
  * set_aside: the part of the balance that is kept for child keys (ledger/core/child/aside.h).
- * ceiling: enum proto_ceiling. */
+ * ceiling: enum proto_ceiling. keys, budgets: how many count towards its quotas.
+ * last_key: the number of its newest key. */
 #define PROTO_FIELDS_org_row(F)                                                                    \
     F(U32, number, 0)                                                                              \
     F(UUID, org, 0)                                                                                \
@@ -238,7 +250,10 @@ PROTO_DECLARE(identity)
     F(U8, ceiling, 0)                                                                              \
     F(BOOL, refusal_mail, 0)                                                                       \
     F(LEVEL, budget_edits, PROTO_LEVEL_RECOUNT)                                                    \
-    F(BOOL, recounts, 0) /* the level of this field is active */
+    F(BOOL, recounts, 0) /* the level of this field is active */                                   \
+    F(U32, keys, 0)                                                                                \
+    F(U32, budgets, 0)                                                                             \
+    F(U32, last_key, 0)
 PROTO_DECLARE(org_row)
 
 #define PROTO_FIELDS_team_row(F)                                                                   \

@@ -241,7 +241,7 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
-    if (key[0] == CORE_TABLE_shares)
+    if (key[0] >= CORE_TABLE_shares)
         return level < 21;
     if (key[0] >= CORE_TABLE_target_limit && key[0] <= CORE_TABLE_mail_count)
         return level < 18;

@@ -14,6 +14,7 @@
 #include "ledger/core/name.h"
 #include "ledger/core/people/invitee.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/quota.h"
 #include "ledger/core/rules.h"
 
 #include <errno.h>
@@ -169,15 +170,22 @@ static struct proto_str downgrade_of(const struct core_budget *b)
     return core_str(b ? b->downgrade : "", b ? b->downgrade_n : 0);
 }
 
+/* Calls skip a scope whose count is 0, so a count must never wrap around. */
+static void add_to_count(uint16_t *count, int more)
+{
+    if (*count != UINT16_MAX)
+        *count = (uint16_t)(*count + more);
+}
+
 static void count_in_scope(struct core_machine *m, struct core_command *x,
                            const struct core_budget *b, int more)
 {
     if (b->scope == PROTO_SCOPE_provider) {
-        x->org->provider_budgets = (uint16_t)(x->org->provider_budgets + more);
+        add_to_count(&x->org->provider_budgets, more);
         return;
     }
     if (b->scope != PROTO_SCOPE_member) {
-        x->org->budgets_in_scope[b->scope] = (uint16_t)(x->org->budgets_in_scope[b->scope] + more);
+        add_to_count(&x->org->budgets_in_scope[b->scope], more);
         return;
     }
     struct core_user *u = core_user_get(m, &x->org_id, b->subject);
@@ -442,9 +450,9 @@ static void print_budget(struct proto_text *t, const struct core_budget *b)
     core_patterns_print(t, core_models_of_budget(b, models), models);
 }
 
-static bool is_full(const struct core_org *org)
+static bool is_full(const struct core_machine *m, const struct core_org *org)
 {
-    return org->live_budgets >= CORE_BUDGETS_MAX || org->budgets == UINT32_MAX;
+    return org->live_budgets >= core_budgets_max(m) || org->budgets == UINT32_MAX;
 }
 
 static void answer_conflict(struct core_command *x, const struct core_budget *conflict)
@@ -469,7 +477,7 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
     if (code != PROTO_OK)
         return code;
     const struct core_budget *from = if_counted(m, x, old), *to = if_counted(m, x, b);
-    if ((!old && x->org->budgets == UINT32_MAX) || (to && !from && is_full(x->org)))
+    if ((!old && x->org->budgets == UINT32_MAX) || (to && !from && is_full(m, x->org)))
         return PROTO_QUOTA_EXCEEDED;
     if (!same) {
         const struct core_budget_index *index = index_get(m, &x->org_id, b);
@@ -647,7 +655,7 @@ bool core_budget_of_key_fits(struct core_machine *m, struct core_command *x, uin
     const struct core_budget b = of_key(x, 0);
     const struct core_budget *conflict = lower_number(
         lower_parent(m, x, &b, PROTO_SCOPE_org, 0), lower_parent(m, x, &b, PROTO_SCOPE_team, team));
-    if (is_full(x->org))
+    if (is_full(m, x->org))
         core_answer(x, PROTO_QUOTA_EXCEEDED);
     else if (conflict)
         answer_conflict(x, conflict);
