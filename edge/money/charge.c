@@ -18,6 +18,7 @@
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
 #include "edge/money/rounds.h"
+#include "proto/base/invariant.h"
 
 #include <sys/param.h>
 
@@ -288,6 +289,8 @@ static enum edge_charge_reason charge_tokens(const struct edge_try *t, const str
     const int64_t output = lacks_output ? unreported_output(t, a, &units) : 0;
     const int64_t cached = lacks_input ? cached_input(t, a, input) : 0;
     const bool has_cache_read = cached > 0 || (!lacks_input && split_reported_input(t, a, &units));
+    INVARIANT(input >= 0 && output >= 0 && cached >= 0 && cached <= input);
+    INVARIANT(!lacks_input || input <= edge_bound_held_input(t->bound));
     units.n[PROTO_UNIT_cache_read] += cached;
     units.n[dearest.input] += input - cached;
     units.n[dearest.output] += output;
@@ -321,6 +324,16 @@ static bool costs_nothing(const struct edge_bound *b, const struct edge_usage *u
     return edge_bound_is_free(b) || ((b->flags & PROTO_RESERVE_UNPRICED) != 0 && all_waived);
 }
 
+static void charge_invariants(const struct edge_try *t, const struct edge_answer *a,
+                              const struct proto_settle *s)
+{
+    INVARIANT(s->cost >= 0);
+    INVARIANT(s->source != PROTO_COST_PROVIDER || a->meter->usage.has_cost);
+    INVARIANT(s->source != PROTO_COST_HOLD || t->strict_ceiling);
+    for (uint32_t i = 0; i < s->units.n; i++)
+        INVARIANT(s->units.e[i].n >= 0);
+}
+
 enum edge_charge_reason edge_charge(const struct edge_try *t, const struct edge_answer *a,
                                     const struct edge_charge *out)
 {
@@ -345,5 +358,6 @@ enum edge_charge_reason edge_charge(const struct edge_try *t, const struct edge_
         s->others_known = false; /* The budgets of other models keep what they have held. */
         s->others.n = 0;
     }
+    INVARIANTS(charge_invariants(t, a, s));
     return costs_nothing(t->bound, usage) ? EDGE_CHARGED_nothing : reason;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/money/limit.h"
+#include "proto/base/invariant.h"
 
 #include <sys/param.h>
 
@@ -161,6 +162,7 @@ void edge_limit_take(struct edge_bound *b, int64_t nanos)
     const __int128 bought = wanted * (nanos - b->amount_nanos) / (part->nanos - b->amount_nanos);
     part->tokens = part->minimum + (int64_t)bought;
     b->amount_nanos = nanos;
+    INVARIANT(bought >= 0 && bought <= wanted);
 }
 
 /* What hosted tools and other models can write depends on the bound, so such a call is fitted again. */

@@ -8,6 +8,7 @@
 #include "edge/money/learn.h"
 #include "edge/money/tokens.h"
 #include "proto/base/check.h"
+#include "proto/base/invariant.h"
 #include "proto/provider/own_server.h"
 
 #include <sys/param.h>
@@ -159,6 +160,8 @@ static enum edge_money_state on_granted(struct step *s)
     edge_limit_take(&m->bound, s->event->granted.without_fee_nanos);
     m->held = (struct edge_held){.grant = s->event->granted, .first_nanos = m->bound.amount_nanos};
     m->counts.under_way = false;
+    INVARIANT(m->held.grant.nanos >= m->bound.amount_nanos);
+    INVARIANT(m->held.grant.nanos >= m->held.grant.without_fee_nanos);
     if (edge_remedy_granted(s->t, &m->held.grant).kind == EDGE_REMEDY_count)
         m->bound.for_count = true;
     if (!m->bound.for_count) {
@@ -184,6 +187,8 @@ static enum edge_money_state extend(struct step *s, struct edge_step step,
                                     enum edge_money_state next)
 {
     const struct edge_bound *b = &s->m->bound;
+    INVARIANT(!s->m->held.extension.under_way);
+    INVARIANT(step.nanos >= b->amount_nanos);
     int64_t tokens = b->likely_input + step.tokens;
     if (next == EDGE_IS_covering)
         tokens = edge_tokens_likely(s->t);
@@ -200,6 +205,7 @@ static enum edge_money_state shrink(struct step *s, const struct edge_answer *a)
     struct edge_money *m = s->m;
     m->held.whole_nanos = m->bound.amount_nanos;
     const struct edge_step step = edge_grow_shrink(s->t, a, &m->bound);
+    INVARIANT(step.nanos <= m->held.whole_nanos);
     s->m->held.command =
         (struct proto_extend){.shrink_from = m->held.grant.nanos, .shrink_to = step.nanos};
     return send_extend(s, step, EDGE_IS_running);
@@ -231,6 +237,8 @@ static bool take_extension(struct step *s)
     if (held->whole_nanos > 0 && r->body.reserved.amount >= held->grant.nanos)
         held->asked = all_output(&m->bound, held->whole_nanos); /* The hold has not shrunk. */
     edge_grow_take(&m->bound, held->asked);
+    /* After the call's end, the edge may assume that a lost extend was granted (catch_up). */
+    INVARIANT(m->state > EDGE_IS_running || r->body.reserved.amount >= m->bound.amount_nanos);
     return true;
 }
 
@@ -277,6 +285,22 @@ static void drop_excess(struct step *s)
                                                .shrink_from = s->m->held.grant.nanos,
                                                .shrink_to = nanos};
     s->action.shrinks = true;
+    INVARIANT(s->m->held.command.shrink_to < s->m->held.command.shrink_from);
+}
+
+/* The provider gets a call only under a hold that covers it. */
+static void forward_invariants(const struct step *s)
+{
+    const struct edge_bound *b = &s->m->bound;
+    const struct edge_held *held = &s->m->held;
+    INVARIANT(!b->for_count && held->grant.excess != EDGE_EXCESS_DOWNGRADED);
+    INVARIANT(!held->extension.under_way);
+    INVARIANT(b->amount_nanos <= held->grant.nanos);
+    INVARIANT(!s->action.shrinks || b->amount_nanos <= held->command.shrink_to);
+    if (!edge_bound_is_exact(b))
+        return;
+    INVARIANT(edge_cover_nanos(&b->cover, b->cover.tokens) <= b->amount_nanos);
+    INVARIANT(edge_cover_is_whole(&b->cover) || edge_bound_can_grow(b));
 }
 
 /* A hold shrinks only once, and a stream at OpenRouter frees more when it names its host (grow.h). */
@@ -284,6 +308,7 @@ static enum edge_money_state forward(struct step *s)
 {
     if (s->m->held.grant.excess == EDGE_EXCESS_HELD && !edge_try_names_host(s->t))
         drop_excess(s);
+    INVARIANTS(forward_invariants(s));
     return act(s, EDGE_DO_forward, EDGE_IS_running);
 }
 
@@ -539,6 +564,8 @@ static enum edge_money_state on_ended(struct step *s)
 
 static enum edge_money_state settle(struct step *s)
 {
+    INVARIANT(!s->m->bound.for_count);
+    INVARIANT(!s->m->held.extension.under_way);
     return act(s, EDGE_DO_settle, EDGE_IS_ending);
 }
 
@@ -691,6 +718,17 @@ static const struct move {
     IN(over, topup) = {answer_client, TO(over)}, /* That state only explains the refusal. */
 };
 
+/* A call has one hold at a time, and only a settle or a release ends it. */
+static void step_invariants(const struct edge_money *m, bool had_hold, enum edge_action_kind action)
+{
+    const bool ends_hold = action == EDGE_DO_settle || action == EDGE_DO_release;
+    INVARIANT(ends_hold == (had_hold && !edge_money_holds(m)));
+    INVARIANT(action != EDGE_DO_reserve || !had_hold);
+    INVARIANT(action != EDGE_DO_extend || edge_money_holds(m));
+    INVARIANT(action != EDGE_DO_count || edge_money_holds(m));
+    INVARIANT(action != EDGE_DO_answer || !had_hold);
+}
+
 struct edge_action edge_money_step(struct edge_money *m, struct edge_facts *facts,
                                    const struct edge_event *event)
 {
@@ -698,9 +736,11 @@ struct edge_action edge_money_step(struct edge_money *m, struct edge_facts *fact
     struct step s = {.m = m, .facts = facts, .event = event};
     if (facts != NULL)
         s.t = &facts->try;
+    const bool had_hold = edge_money_holds(m);
     CHECK(move->take != NULL);
     const enum edge_money_state next = move->take(&s);
     CHECK((move->to & (1U << next)) != 0);
     m->state = next;
+    INVARIANTS(step_invariants(m, had_hold, s.action.kind));
     return s.action;
 }

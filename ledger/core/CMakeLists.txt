@@ -5,8 +5,9 @@ add_library(holdfast_core STATIC
     audit_prices.c audit_rows.c authority.c binding.c cache.c cache_table.c calendar.c call.c
     catalogue.c catalogue_rows.c channel.c charge.c cluster.c courier.c customer.c dedup.c deposit.c
     duty.c execute.c expire.c expiry_queue.c extend.c guardrail.c guardrail_hides.c head.c hold.c
-    hold_end.c hold_filter.c hold_list.c idempotency.c job.c key_block.c key_owner.c larger_hold.c
-    lead_alert.c lease.c limit.c login.c long_text.c low_balance.c machine.c migration.c month.c
+    hold_end.c hold_filter.c hold_list.c idempotency.c invariants.c job.c key_block.c key_owner.c
+    larger_hold.c lead_alert.c lease.c limit.c login.c long_text.c low_balance.c machine.c
+    migration.c month.c
     month_row.c name.c note.c note_rows.c operator_org.c operator_reset.c optional.c org.c
     org_rows.c outage.c outbox.c outbox_lease.c overrun.c page.c page_alerts.c page_rules.c
     prefetch.c providers.c query.c rate.c rebate.c record.c record_print.c refusal_mail.c refusals.c

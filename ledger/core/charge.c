@@ -8,6 +8,7 @@
 #include "ledger/core/budget/counted.h"
 #include "ledger/core/call.h"
 #include "ledger/core/child/child_hold.h"
+#include "ledger/core/invariants.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/optional.h"
 #include "ledger/core/overrun.h"
@@ -64,15 +65,18 @@ static void write_off(const struct payment *p)
     ch->cost = ch->paid_cost + amount;
 }
 
-/* What the hold does not cover is taken from promo, then from available and the credit line. */
-static void pay_overrun(const struct payment *p)
+/* What the hold does not cover is taken from promo, then from available and the credit line.
+ * Returns how much was taken. */
+static int64_t pay_overrun(const struct payment *p)
 {
     struct core_charge *ch = p->ch;
     const int64_t *account = p->org->account;
     int64_t missing = least(ch->cost - ch->paid_cost, core_spendable(p->org));
     if (missing == 0)
-        return;
+        return 0;
     int64_t taken = core_overrun_take(p->m, p->org_id, p->org, p->h, missing);
+    CORE_INVARIANT(p->m, ch->released == 0 && ch->paid_fee == 0); /* The hold is used up. */
+    CORE_INVARIANT(p->m, taken >= 0 && taken <= missing && taken <= p->org->overrun_limit);
     int64_t promo = least(taken, account[CORE_PROMO]);
     move(p, CORE_PROMO, CORE_USAGE, promo, CORE_TRANSFER_COST);
     core_provide(p->m, p->org_id, p->org, taken - promo, p->id);
@@ -80,6 +84,7 @@ static void pay_overrun(const struct payment *p)
     ch->paid_promo += promo;
     ch->paid_cost += taken;
     ch->flags |= taken < missing ? PROTO_FLAG_CAPPED : 0;
+    return taken;
 }
 
 /* Fills and returns `others`. NULL: the hold has no parts. */
@@ -138,8 +143,9 @@ static void pay_from_hold(const struct payment *p)
     move(p, CORE_HELD, CORE_FEES, ch->paid_fee, CORE_TRANSFER_FEE);
     ch->paid_promo = least(p->h->from_promo, used);
     ch->released = core_hold_return(p->m, p->org_id, p->org, p->h, p->id, used);
-    pay_overrun(p);
+    const int64_t overrun = pay_overrun(p);
     write_off(p);
+    CORE_INVARIANT(p->m, ch->paid_cost + ch->paid_fee + ch->released - overrun == amount);
     if (p->org->debt != 0)
         core_debt_write_off(p->m, p->org_id, p->org, p->id);
     count(p);
@@ -181,6 +187,7 @@ static void correct_assumed(const struct payment *p)
     int64_t promo = p->h->from_promo > used ? p->h->from_promo - used : 0;
     ch->paid_promo = p->h->from_promo - promo;
     ch->released = amount - used;
+    CORE_INVARIANT(p->m, ch->released >= 0 && promo <= ch->released);
     core_debt_revive(p->m, p->org_id, p->org, p->id, p->h->index, ch->released - promo);
     give_back(p, CORE_USAGE, p->h->assumed_cost - ch->paid_cost, &promo);
     give_back(p, CORE_FEES, assumed_fee - ch->paid_fee, &promo);
@@ -211,6 +218,7 @@ static void raise_assumed(const struct payment *p, int64_t cost, int64_t fee)
     const int64_t due_cost = least(MAX(cost - ch->paid_cost, 0), freed);
     const int64_t due_fee = least(MAX(fee - ch->paid_fee, 0), freed - due_cost);
     ch->retaken = least(due_cost + due_fee, core_optional_room(p->m, p->org_id, p->org, p->h));
+    CORE_INVARIANT(p->m, ch->retaken >= 0 && ch->retaken <= freed);
     const int64_t more_cost = least(due_cost, ch->retaken);
     ch->cost += due_cost;
     pay_from_balance(p, more_cost, ch->retaken - more_cost);
@@ -279,10 +287,58 @@ static void tell(const struct payment *p)
     core_call_tell(p->m, p->org, &call);
 }
 
+static void pay_preconditions(const struct payment *p)
+{
+    const struct core_charge *ch = p->ch;
+    core_org_invariants(p->m, p->org);
+    core_hold_invariants(p->m, p->org, p->h);
+    CORE_INVARIANT(p->m, ch->cost >= 0 && ch->fee >= 0);
+    CORE_INVARIANT(p->m, core_charge_fits(p->org, ch->cost, ch->fee));
+    CORE_INVARIANT(p->m, ch->paid_cost == 0 && ch->paid_fee == 0 && ch->released == 0);
+}
+
+static void pay_postconditions(const struct payment *p, const struct core_balances *before)
+{
+    if (p->m->failed)
+        return;
+    const struct core_charge *ch = p->ch;
+    const struct core_hold *h = p->h;
+    const int64_t *account = p->org->account;
+    const int64_t usage = account[CORE_USAGE] - before->account[CORE_USAGE];
+    const int64_t fees = account[CORE_FEES] - before->account[CORE_FEES];
+    const int64_t unheld = before->account[CORE_HELD] - account[CORE_HELD];
+    core_org_invariants(p->m, p->org);
+    INVARIANT(ch->paid_cost >= 0 && ch->paid_cost <= ch->cost);
+    INVARIANT(ch->paid_fee >= 0 && ch->released >= 0);
+    INVARIANT(ch->paid_promo >= 0 && ch->paid_promo <= ch->paid_cost + ch->paid_fee);
+    INVARIANT(ch->counted_off >= 0 && ch->counted_off <= ch->cost - ch->paid_cost);
+    if (h->state == CORE_HOLD_ASSUMED) { /* The accounts get only the difference. */
+        INVARIANT(usage == ch->cost - h->assumed_cost);
+        INVARIANT(fees == ch->paid_fee - (core_hold_amount(h) - h->assumed_cost));
+        INVARIANT(unheld == 0);
+        return;
+    }
+    INVARIANT(usage == ch->cost && fees == ch->paid_fee);
+    INVARIANT(ch->paid_fee <= ch->fee);
+    if (h->state == CORE_HOLD_WAIVED) { /* The org pays nothing. */
+        INVARIANT(ch->paid_cost == 0 && ch->paid_fee == 0 && unheld == 0);
+        return;
+    }
+    INVARIANT(unheld == core_hold_amount(h) - ch->retaken);
+    /* Money goes back only if the call is paid in full. */
+    INVARIANT(ch->released == 0 || (ch->paid_cost == ch->cost && ch->paid_fee == ch->fee));
+    /* Promo is spent or goes back to promo. It never becomes money that could be refunded. */
+    const int64_t promo = account[CORE_PROMO] - before->account[CORE_PROMO];
+    INVARIANT(ch->retaken > 0 || promo + ch->paid_promo == h->from_promo);
+}
+
 void core_charge_pay(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                      struct core_hold *h, const struct proto_uuid *id, struct core_charge *ch)
 {
     const struct payment p = {.m = m, .org_id = org_id, .id = id, .org = org, .h = h, .ch = ch};
+    struct core_balances before;
+    memcpy(before.account, org->account, sizeof before.account);
+    INVARIANTS(pay_preconditions(&p));
     if (ch->cost + ch->fee > core_hold_granted(h))
         ch->flags |= PROTO_FLAG_OVERRUN;
     switch (h->state) {
@@ -302,6 +358,7 @@ void core_charge_pay(struct core_machine *m, const struct proto_uuid *org_id, st
         core_lease_end(m, h);
     }
     core_hold_end(m, org_id, org, h);
+    INVARIANTS(pay_postconditions(&p, &before));
     tell(&p);
     if (core_hold_is_batch(h))
         core_batch_end(m, org_id, id, ch->command, ch->paid_cost + ch->paid_fee);

@@ -7,6 +7,7 @@
 #include "ledger/core/charge.h"
 #include "ledger/core/child/child_hold.h"
 #include "ledger/core/head.h"
+#include "ledger/core/invariants.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/low_balance.h"
 #include "ledger/core/optional.h"
@@ -42,6 +43,7 @@ static void suspend(struct core_machine *m, const struct core_open_hold *o, stru
     struct core_open_hold again = *o;
     again.deadline_us = h->end_us;
     core_expiry_queue_add(&m->expiry, &again); /* there is room: it was just taken out */
+    CORE_INVARIANT(m, core_hold_granted(h) == amount); /* It is still held, or it was freed. */
 }
 
 /* Nobody will say it any more. */
@@ -52,6 +54,8 @@ static void assume(struct core_machine *m, const struct core_open_hold *o, struc
     core_charge_split(core_hold_amount(h), core_fee_of(m, &o->org, org, h), &all.cost, &all.fee);
     bool charged = !org->waive_unconfirmed && core_charge_fits(org, all.cost, all.fee);
     core_charge_pay(m, &o->org, org, h, &o->id, charged ? &all : &nothing);
+    CORE_INVARIANT(m, !charged || all.paid_cost + all.paid_fee == core_hold_amount(h));
+    CORE_INVARIANT(m, charged || nothing.released == core_hold_amount(h));
     h->state = charged ? CORE_HOLD_ASSUMED : CORE_HOLD_WAIVED;
     h->assumed_cost = charged ? all.cost : 0;
     h->end_us = m->at.clock_us;
@@ -69,10 +73,15 @@ static void expire_one(struct core_machine *m, const struct core_open_hold *o,
         core_fail(m, -EIO, "a hold in the expiry queue has no record: the state is damaged");
         return;
     }
+    INVARIANTS(core_hold_invariants(m, org, h));
+    CORE_INVARIANT(m, h->deadline_us <= m->at.clock_us);
+    CORE_INVARIANT(m, h->state == CORE_HOLD_OPEN || h->end_us <= m->at.clock_us);
     if (h->state == CORE_HOLD_OPEN)
         suspend(m, o, org, h);
     else
         assume(m, o, org, h);
+    INVARIANTS(core_hold_invariants(m, org, h));
+    INVARIANTS(core_org_invariants(m, org));
     core_touch(m, h);
     proto_sha256_add(tail, o->org.b, sizeof o->org.b);
     proto_sha256_add(tail, o->id.b, sizeof o->id.b);

@@ -16,6 +16,7 @@
 #include "ledger/core/budget/budget_check.h"
 #include "ledger/core/child/child_hold.h"
 #include "ledger/core/hold.h"
+#include "ledger/core/invariants.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/optional.h"
 #include "ledger/core/rate.h"
@@ -118,11 +119,30 @@ static void count_change(struct core_machine *m, const struct core_command *x, s
     h->grows = grows;
 }
 
+static void changed_hold_invariants(const struct core_machine *m, const struct core_org *org,
+                                    const struct core_hold *h,
+                                    const struct core_budget_matches *budgets)
+{
+    core_hold_invariants(m, org, h);
+    core_org_invariants(m, org);
+    for (uint32_t i = 0; i < budgets->n && !m->failed; i++) {
+        const struct core_counter *counter = budgets->e[i].counter;
+        INVARIANT(counter != NULL);
+        INVARIANT(budgets->e[i].of_others || counter->held >= core_hold_amount(h));
+        core_counter_invariants(m, counter);
+    }
+}
+
 static void extend_hold(struct core_machine *m, struct core_command *x, struct core_hold *h,
                         int64_t amount, struct core_budget_matches *budgets)
 {
     const struct proto_extend *c = &x->c->body.extend;
     int64_t latest = h->created_us + CORE_HOLD_LIFE_US;
+    const int64_t before = core_hold_amount(h);
+    INVARIANTS(core_hold_invariants(m, x->org, h));
+    CORE_INVARIANT(m, h->state == CORE_HOLD_OPEN && !x->trial && !x->org->paused);
+    CORE_INVARIANT(m, amount >= c->amount && amount <= core_spendable(x->org));
+    CORE_INVARIANT(m, budgets->n == h->counters);
     count_change(m, x, h, budgets, amount, h->grows && !c->whole);
     core_lease_renew(m, &x->org_id, x->org, &c->hold, h);
     core_rate_extend(m, &x->org_id, x->org, h, c->tokens);
@@ -133,6 +153,8 @@ static void extend_hold(struct core_machine *m, struct core_command *x, struct c
         h->deadline_us = latest;
     core_touch(m, h);
     core_expiry_queue_move(&m->expiry, h->index, h->ordinal, h->deadline_us);
+    CORE_INVARIANT(m, core_hold_amount(h) == before + amount);
+    INVARIANTS(changed_hold_invariants(m, x->org, h, budgets));
     core_answer_held(m, x, h, core_hold_amount(h));
 }
 
@@ -158,6 +180,8 @@ static void shrink(struct core_machine *m, struct core_command *x, struct core_h
         core_debt_write_off(m, &x->org_id, x->org, &c->hold);
     h->candidate |= CORE_HOLD_HAS_SHRUNK;
     core_touch(m, h);
+    CORE_INVARIANT(m, core_hold_amount(h) == to && to >= c->shrink_to);
+    INVARIANTS(changed_hold_invariants(m, x->org, h, &budgets));
 }
 
 /* A refused renewal is no refused call, so nothing counts it. */
@@ -185,6 +209,7 @@ static void extend_run(struct core_machine *m, struct core_command *x)
         renew(m, x, h);
         return;
     }
+    const uint32_t transfers = m->transfers;
     enum proto_code code = decide(m, x, h, &amount, &budgets);
     if (m->failed)
         return;
@@ -197,6 +222,7 @@ static void extend_run(struct core_machine *m, struct core_command *x)
     core_budget_refer_to_lead(m, x, &budgets);
     core_budget_tell_refusal(m, x, &budgets);
     core_topup_refused(m, x);
+    CORE_INVARIANT(m, m->transfers == transfers); /* A refusal moves no money. */
     if (x->trial)
         return;
     x->org->refused++;

@@ -3,6 +3,7 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/child/child.h"
+#include "ledger/core/invariants.h"
 
 #include <errno.h>
 #include <sys/param.h>
@@ -85,6 +86,7 @@ void core_hold_draw(struct core_machine *m, const struct proto_uuid *org_id, str
 void core_hold_lower(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                      struct core_hold *h, const struct proto_uuid *id, int64_t amount)
 {
+    CORE_INVARIANT(m, amount > 0 && amount <= core_hold_amount(h));
     const int64_t own = MIN(amount, h->from_available), promo = amount - own;
     h->from_available -= own;
     h->from_promo -= promo;
@@ -97,6 +99,7 @@ int64_t core_hold_return(struct core_machine *m, const struct proto_uuid *org_id
                          struct core_org *org, struct core_hold *h, const struct proto_uuid *id,
                          int64_t used)
 {
+    CORE_INVARIANT(m, used >= 0 && used <= core_hold_amount(h));
     /* Promo was drawn first, so it is used first. */
     int64_t promo = h->from_promo > used ? h->from_promo - used : 0;
     int64_t rest = core_hold_amount(h) - used - promo;
@@ -138,6 +141,8 @@ struct core_closed *core_hold_close(struct core_machine *m, const struct proto_u
                                     struct core_hold *h, const struct proto_uuid *id,
                                     enum core_closed_state state, struct proto_str counted)
 {
+    CORE_INVARIANT(m, state == CORE_CLOSED_SETTLED || state == CORE_CLOSED_RELEASED);
+    CORE_INVARIANT(m, !core_hold_is_queued(m, h->index, h->ordinal));
     struct core_key k;
     core_key_hold(&k, CORE_TABLE_closed, org_id, id);
     struct core_closed *c = core_put(m, &k, sizeof *c + counted.n);

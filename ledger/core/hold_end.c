@@ -4,6 +4,7 @@
  */
 #include "ledger/core/charge.h"
 #include "ledger/core/billing/fee.h"
+#include "ledger/core/invariants.h"
 #include "ledger/core/rate.h"
 
 static enum proto_code hold_end_check(const struct proto_command *c)
@@ -34,6 +35,7 @@ static void hold_end_run(struct core_machine *m, struct core_command *x)
         return;
     }
     core_charge_split(v->amount, core_fee_of(m, &x->org_id, x->org, h), &ch.cost, &ch.fee);
+    CORE_INVARIANT(m, ch.cost + ch.fee == v->amount);
     if (!core_charge_fits(x->org, ch.cost, ch.fee)) {
         core_answer(x, PROTO_AMOUNT_OVERFLOW);
         return;
@@ -43,6 +45,7 @@ static void hold_end_run(struct core_machine *m, struct core_command *x)
     proto_text_put(&x->after, "charged=");
     proto_text_money(&x->after, v->amount);
     core_answer_settled(x, core_charge_close(m, x, h, &v->hold, &ch));
+    CORE_INVARIANT(m, !(ch.flags & PROTO_FLAG_OVERRUN));
 }
 
 const struct core_handler core_handle_hold_end = {.check = hold_end_check, .run = hold_end_run};

@@ -4,6 +4,7 @@
  */
 #include "ledger/core/charge.h"
 #include "ledger/core/dedup.h"
+#include "ledger/core/invariants.h"
 #include "ledger/core/rate.h"
 #include "proto/message/release_reason.h"
 
@@ -83,6 +84,10 @@ static void release_hold(struct core_machine *m, struct core_command *x, struct 
     else if (h->state == CORE_HOLD_OPEN && h->rates > 0)
         core_rate_note_try(m, &x->org_id, id, h);
     core_charge_pay(m, &x->org_id, x->org, h, id, &nothing);
+    /* Only an assumed charge can stay, where a rebate has already given it back. */
+    CORE_INVARIANT(m, h->state == CORE_HOLD_ASSUMED || nothing.cost + nothing.paid_fee == 0);
+    CORE_INVARIANT(m, h->state > CORE_HOLD_UNCONFIRMED || nothing.released == core_hold_amount(h));
+    CORE_INVARIANT(m, nothing.retaken == 0 && !(nothing.flags & PROTO_FLAG_OVERRUN));
     struct core_closed *c =
         core_hold_close(m, &x->org_id, h, id, CORE_CLOSED_RELEASED, core_str("", 0));
     c->cost = nothing.cost; /* 0, unless a rebate has taken what was assumed */

@@ -19,6 +19,7 @@
 #include "ledger/core/customer.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/idempotency.h"
+#include "ledger/core/invariants.h"
 #include "ledger/core/larger_hold.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/optional.h"
@@ -587,6 +588,13 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     const struct proto_uuid *id = &x->c->head.id;
     const int64_t amount = amount_to_hold(m, x, a);
     const int64_t optional = c->share == PROTO_SHARE_SMALL ? 0 : amount - a->amount[a->chosen];
+    INVARIANTS(core_org_invariants(m, x->org));
+    CORE_INVARIANT(m, !x->trial && !x->org->paused && !a->key->revoked);
+    CORE_INVARIANT(m, a->usable[a->chosen]);
+    CORE_INVARIANT(m, a->amount[a->chosen] >= c->candidates.e[a->chosen].amount);
+    CORE_INVARIANT(m, amount >= a->amount[a->chosen]);
+    CORE_INVARIANT(m, amount == 0 || !(c->flags & PROTO_RESERVE_FREE));
+    CORE_INVARIANT(m, amount <= core_spendable(x->org));
     if (core_expiry_queue_grow(&m->expiry)) {
         core_fail(m, -ENOMEM, "no memory for the open holds");
         return;
@@ -648,6 +656,11 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
                                .org = x->org_id,
                                .id = *id};
     core_expiry_queue_add(&m->expiry, &o);
+    CORE_INVARIANT(m, core_hold_amount(h) == amount && core_hold_optional(h) == optional);
+    CORE_INVARIANT(m, h->from_available == 0 || x->org->account[CORE_PROMO] == 0);
+    CORE_INVARIANT(m, h->counters == a->budgets.n);
+    INVARIANTS(core_hold_invariants(m, x->org, h));
+    INVARIANTS(core_org_invariants(m, x->org));
     core_answer_held(m, x, h, amount);
     answer_without_fee(m, x, h);
     x->r->body.reserved.above_soft = above_soft;
@@ -716,6 +729,7 @@ static void refuse(struct core_machine *m, struct core_command *x, const struct 
 static void reserve_run(struct core_machine *m, struct core_command *x)
 {
     struct admission a;
+    const uint32_t transfers = m->transfers;
     if (answer_again(m, x) || core_idempotency_repeat(m, x))
         return;
     enum proto_code code = decide(m, x, &a);
@@ -725,6 +739,7 @@ static void reserve_run(struct core_machine *m, struct core_command *x)
         refuse(m, x, &a, code);
     else if (!core_trial_ends(x))
         admit(m, x, &a);
+    CORE_INVARIANT(m, m->transfers == transfers || (code == PROTO_OK && !x->trial));
 }
 
 const struct core_handler core_handle_reserve = {

@@ -5,6 +5,7 @@
 #include "ledger/core/budget/budget_others.h"
 #include "ledger/core/charge.h"
 #include "ledger/core/billing/fee.h"
+#include "ledger/core/invariants.h"
 #include "ledger/core/pricing.h"
 #include "ledger/core/rate.h"
 
@@ -93,6 +94,10 @@ static enum proto_code find_charge(struct core_machine *m, const struct core_com
         if ((direct && exceeds_hold) || (c->source == PROTO_COST_HOLD && !exceeds_hold))
             charge_held(fee_ppm, h, ch);
     }
+    /* A direct client is never charged above its hold, and COST_HOLD never below. */
+    CORE_INVARIANT(m, !direct || ch->cost <= core_hold_granted(h) - ch->fee);
+    CORE_INVARIANT(m, c->source != PROTO_COST_HOLD || ch->cost >= core_hold_granted(h) - ch->fee);
+    CORE_INVARIANT(m, fee_ppm > 0 || ch->fee == 0);
     if (!core_charge_fits(org, ch->cost, ch->fee))
         return PROTO_AMOUNT_OVERFLOW;
     return PROTO_OK;

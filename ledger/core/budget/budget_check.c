@@ -8,6 +8,7 @@
 #include "ledger/core/budget/threshold.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/hold.h"
+#include "ledger/core/invariants.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/people/user.h"
@@ -649,6 +650,8 @@ void core_budget_hold(struct core_machine *m, const struct core_subject *s,
         struct core_budget_match *match = &matches->e[i];
         if (match->of_others)
             match->part += optional;
+        CORE_INVARIANT(m, needed_of(match, amount) <= amount);
+        CORE_INVARIANT(m, !blocks(match) || needed_of(match, amount) <= MAX(headroom(match), 0));
         if (match->pooled)
             move_to_pool(m, s, match);
         struct core_counter *c = core_budget_use(m, &s->org_id, match);
@@ -663,6 +666,7 @@ void core_budget_hold(struct core_machine *m, const struct core_subject *s,
         c->open++;
         if (bits != 0)
             c->admitted_bits = bits;
+        INVARIANTS(core_counter_invariants(m, c));
         h->counter[i] = match->ref;
         if (c->revision != match->budget->revision || match->replaced)
             core_threshold_look(m, &s->org_id, &match->ref, c);
@@ -683,6 +687,8 @@ void core_budget_add(struct core_machine *m, const struct core_budget_matches *m
         struct core_counter *counter = matches->e[i].counter;
         if (!counter || matches->e[i].of_others)
             continue;
+        CORE_INVARIANT(m, counter->open > 0);
+        CORE_INVARIANT(m, !blocks(&matches->e[i]) || amount <= MAX(headroom(&matches->e[i]), 0));
         counter->held += amount;
         counter->growing += growing;
         core_touch(m, counter);
@@ -719,6 +725,7 @@ void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_
 {
     struct core_counter *c;
     for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
+        CORE_INVARIANT(m, c->held - c->unconfirmed >= held_in(h, i));
         c->unconfirmed += held_in(h, i);
         if (h->grows && !core_hold_is_part(h, i))
             c->growing -= core_hold_amount(h);
@@ -732,6 +739,7 @@ void core_budget_add_unconfirmed(struct core_machine *m, const struct proto_uuid
     for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
         c->held += more;
         c->unconfirmed += more;
+        INVARIANTS(core_counter_invariants(m, c));
     }
     core_hold_add_to_parts(h, more);
 }
@@ -809,6 +817,9 @@ void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
     for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
         const bool whole = !core_hold_is_part(h, i);
         const int64_t held = held_in(h, i), counted = whole ? spent : others[i];
+        CORE_INVARIANT(m, c->open > 0 && c->held >= held);
+        CORE_INVARIANT(m, h->state != CORE_HOLD_UNCONFIRMED || c->unconfirmed >= held);
+        CORE_INVARIANT(m, counted >= 0 && counted <= spent);
         c->held -= held;
         c->open--;
         if (c->used_until_us < m->at.clock_us)
@@ -822,6 +833,7 @@ void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
         c->spent = core_add_capped(c->spent, counted);
         if (whole)
             c->overrun = core_add_capped(c->overrun, overrun);
+        INVARIANTS(core_counter_invariants(m, c));
         core_threshold_spent(m, org_id, &h->counter[i], c);
         forget_unused(m, org_id, &h->counter[i], c);
     }
