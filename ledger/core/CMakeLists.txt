@@ -11,7 +11,7 @@ add_library(holdfast_core STATIC
     month_row.c name.c note.c note_rows.c operator_org.c operator_reset.c optional.c org.c
     org_rows.c outage.c outbox.c outbox_lease.c overrun.c page.c page_alerts.c page_rules.c
     prefetch.c providers.c query.c rate.c rebate.c record.c record_print.c refusal_mail.c refusals.c
-    release.c reserve.c restores.c retention.c rules.c run_keys.c service.c session.c setting.c
+    release.c repeat.c reserve.c restores.c retention.c rules.c run_keys.c service.c session.c setting.c
     settle.c sight.c sight_refusal.c sight_rows.c slab.c state.c steps.c target_limit.c team.c
     token.c upgrade.c write_off.c
     batch/batch.c batch/batch_keep.c batch/batch_life.c batch/batch_quota.c batch/batch_rows.c

@@ -296,7 +296,7 @@ bool core_record_dead(const void *key, size_t klen, const void *value, size_t vl
                       int64_t clock_us);
 /* Where dead records can be: in CORE_DEAD_RANGES ranges of keys, from `from` up to, but without,
  * `to`. Each range is within one table (first byte). */
-enum { CORE_DEAD_RANGES = 24, CORE_DEAD_KEY = 7 };
+enum { CORE_DEAD_RANGES = 25, CORE_DEAD_KEY = 7 };
 void core_dead_range(unsigned i, int64_t clock_us, uint8_t from[CORE_DEAD_KEY], size_t *from_n,
                      uint8_t to[CORE_DEAD_KEY], size_t *to_n);
 /* Visits every record in memory, in any order. In replay those are all. */

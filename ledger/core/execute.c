@@ -9,6 +9,7 @@
 #include "ledger/core/dedup.h"
 #include "ledger/core/billing/plan.h"
 #include "ledger/core/refusals.h"
+#include "ledger/core/repeat.h"
 #include "ledger/core/run_keys.h"
 #include "ledger/core/people/scim.h"
 #include "ledger/core/upgrade.h"
@@ -95,8 +96,13 @@ static bool is_too_often(struct core_machine *m, struct core_command *x)
 static void run_once(struct core_machine *m, struct core_command *x)
 {
     unsigned kind = x->c->head.kind;
-    if (core_dedup_find(m, x) || is_too_often(m, x) ||
-        (!proto_command_hot(kind) && core_trial_ends(x)))
+    if (core_repeat_refuses(m, x))
+        return;
+    if (core_dedup_find(m, x)) {
+        core_repeat_note(m, x, 0);
+        return;
+    }
+    if (is_too_often(m, x) || (!proto_command_hot(kind) && core_trial_ends(x)))
         return;
     x->before = proto_text_over(x->before_text, sizeof x->before_text);
     x->after = proto_text_over(x->after_text, sizeof x->after_text);
@@ -114,8 +120,10 @@ static void run_once(struct core_machine *m, struct core_command *x)
         core_allowance_use(m, x);
     if (!x->unrecorded && !x->trial)
         core_dedup_record(m, x);
-    if ((x->r->code == PROTO_OK || x->audited) && !proto_command_hot(kind))
+    const bool is_audited = (x->r->code == PROTO_OK || x->audited) && !proto_command_hot(kind);
+    if (is_audited)
         core_audit_write(m, x);
+    core_repeat_note(m, x, is_audited ? 1 : 0);
 }
 
 static void execute(struct core_machine *m, struct core_command *x)
@@ -153,6 +161,8 @@ static void execute(struct core_machine *m, struct core_command *x)
     if (!x->hash)
         proto_sha256_of(x->bytes.p, x->bytes.n, &digest);
     x->digest = core_short_hash_of(x->hash ? x->hash : &digest);
+    if (x->c->head.attempt.n > 0)
+        x->digest = core_repeat_digest(x);
     if (handler->own_record)
         handler->run(m, x);
     else

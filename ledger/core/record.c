@@ -194,6 +194,12 @@ static bool target_index_fits(const struct core_target_index *i, size_t vlen)
     return vlen == sizeof *i && i->n <= CORE_TARGET_LIMITS_PER_SUBJECT;
 }
 
+static bool repeat_fits(const struct core_repeat *r, size_t vlen)
+{
+    return vlen >= sizeof *r && r->result_n <= PROTO_REPEAT_RESULT_MAX &&
+           r->answer_n <= PROTO_REPEAT_ANSWER_MAX && vlen == sizeof *r + r->result_n + r->answer_n;
+}
+
 static bool tried_fits(const struct core_tried *t, size_t vlen)
 {
     return vlen == sizeof *t && t->n <= CORE_HOLD_TARGET_LIMITS;

@@ -18,6 +18,7 @@
 #include "ledger/core/record_batch.h"
 #include "ledger/core/record_billing.h"
 #include "ledger/core/record_child.h"
+#include "ledger/core/record_repeat.h"
 #include "ledger/core/record_scim.h"
 #include "proto/message/bounds.h"
 #include "proto/rules/budget.h"
@@ -114,6 +115,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   tried         org, hold id                        the target limits that counted a released hold
  *   mailed_refusal  as counter                        its last mailed refusal (refusal_mail.h)
  *   mail_count    org, day, budget, subject           the refusals that were mailed on that day
+ *   repeat        hash of an attempt's key            an admin request with an Idempotency-Key (repeat.h)
  *   shares        org                                 what its alerts have used (alert_share.h)
  *   label         org, table, hash of a label         -> numbers of keys or budgets (label_index.h)
  *   progress      org                                 how far its records are indexed and swept */
@@ -205,10 +207,11 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(85, mail_count, org, lasting, struct core_mail_count, fixed, by_time)                        \
     X(86, shares, org, lasting, struct core_shares, fixed, never)                                  \
     X(87, label, org, lasting, struct core_label, fixed, never)                                    \
-    X(88, progress, org, lasting, struct core_progress, fixed, never)
+    X(88, progress, org, lasting, struct core_progress, fixed, never)                              \
+    X(89, repeat, other, brief, struct core_repeat, checked, by_time)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 88 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 89 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };

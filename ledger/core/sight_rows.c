@@ -211,6 +211,7 @@ static rule *const rules[PROTO_QUERY_LAST + 1] = {
 
     /* These are about the asker, or are settings. */
     [PROTO_QUERY_whoami] = every_row,
+    [PROTO_QUERY_repeat] = every_row,
     [PROTO_QUERY_sessions] = every_row,
     [PROTO_QUERY_people] = every_row,
     [PROTO_QUERY_calendar] = every_row,

@@ -17,7 +17,7 @@
 #include "ledger/store/state_changes.h"
 
 enum {
-    SWEEP_RANGES = 24,
+    SWEEP_RANGES = 32,
     SWEEP_RANGE_KEY = 16, /* bytes of a range's first and last key */
     SWEEP_LOOKS = 1000,
     SWEEP_BY_GROWTH = 4,

@@ -4,6 +4,7 @@
 #include "proto/message/recount.h"
 #include "proto/rules/budget.h"
 
+PROTO_DEFINE(attempt)
 PROTO_DEFINE(command_head)
 PROTO_DEFINE(candidate)
 PROTO_DEFINE(usage)

@@ -21,6 +21,7 @@
 #include "proto/message/note.h"
 #include "proto/message/people.h"
 #include "proto/message/providers.h"
+#include "proto/message/repeat.h"
 #include "proto/message/role.h"
 #include "proto/message/scim.h"
 #include "proto/message/tries.h"
@@ -53,14 +54,17 @@ enum {
  * cred: SHA-256 of the caller's secret. None for settle and release, which have a token; but a
  *     release that may come before its reserve has the reserve's.
  * ip: address of the person or program that asked.
- * deadline_us: the leader does not propose the command after this time, by its clock. 0: none. */
+ * deadline_us: the leader does not propose the command after this time, by its clock. 0: none.
+ * attempt: only in an admin request with an Idempotency-Key (repeat.h). */
 #define PROTO_FIELDS_command_head(F)                                                               \
     F(U8, kind, 0)                                                                                 \
     F(UUID, id, 0)                                                                                 \
     F(UUID, org, 0)                                                                                \
     F(SECRET, cred, 0)                                                                             \
     F(BIN, ip, PROTO_IP_MAX)                                                                       \
-    F(I64, deadline_us, 0)
+    F(I64, deadline_us, 0)                                                                         \
+    F(LEVEL, repeats, PROTO_LEVEL_REPEATS)                                                         \
+    F(LIST, attempt, attempt)
 PROTO_DECLARE(command_head)
 
 /* ---- elements ---- */
@@ -1009,13 +1013,14 @@ PROTO_DECLARE(org_open)
     X(140, providers_put, 0, providers, PROVIDERS, passes)                                         \
     X(150, child_create, 1, call, CHILDREN, refused)                                               \
     X(151, child_revoke, 1, call, CHILDREN, passes)                                                \
-    X(152, child_end, 0, keys, CHILDREN, passes)
+    X(152, child_end, 0, keys, CHILDREN, passes)                                                   \
+    X(153, repeat_end, 0, identify, REPEATS, passes)
 
 enum proto_command_kind {
 #define X(number, name, ...) PROTO_CMD_##name = number,
     PROTO_COMMANDS(X)
 #undef X
-        PROTO_CMD_MAX = 153
+        PROTO_CMD_MAX = 154
 };
 
 /* The column `level`; PROTO_LEVEL_FIRST for an unknown kind. Ask proto_level_of, which tests replace. */

@@ -27,6 +27,7 @@ PROTO_DEFINE(alert_row)
 PROTO_DEFINE(item_row)
 PROTO_DEFINE(month_row)
 PROTO_DEFINE(provisional_row)
+PROTO_DEFINE(repeat_row)
 
 bool proto_query_put(struct proto_writer *w, const struct proto_query *q)
 {

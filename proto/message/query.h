@@ -121,14 +121,15 @@ PROTO_DECLARE(query_head)
     /* the budgets that refuse calls; of: the counters of this `*` budget that do */               \
     X(59, refusing, budget_row, read, none)                                                        \
     X(60, duty, duty_row, deliver, none) /* one row */                                             \
-    X(61, unconfirmed, unconfirmed_row, operate, none) /* of head.org, or of all */
+    X(61, unconfirmed, unconfirmed_row, operate, none) /* of head.org, or of all */                \
+    X(62, repeat, repeat_row, identify, none) /* see repeat.h */
 
 /* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org.
  * With PROTO_BUDGETS_WIDER, a personal key also gets its team's and org's budgets on all models. */
 enum { PROTO_BUDGETS_BINDING = 1, PROTO_BUDGETS_WIDER = INT32_MAX };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
-enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 61 };
+enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 62 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all.
