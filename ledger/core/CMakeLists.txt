@@ -13,14 +13,15 @@ add_library(holdfast_core STATIC
     prefetch.c providers.c query.c rate.c rebate.c record.c record_print.c refusal_mail.c refusals.c
     release.c repeat.c reserve.c restores.c retention.c rules.c run_keys.c service.c session.c setting.c
     settle.c sight.c sight_refusal.c sight_rows.c slab.c state.c steps.c target_limit.c team.c
-    token.c upgrade.c write_off.c
+    label_index.c picks.c token.c upgrade.c write_off.c
     batch/batch.c batch/batch_keep.c batch/batch_life.c batch/batch_quota.c batch/batch_rows.c
     batch/batch_settle.c
     billing/billing.c billing/billing_rows.c billing/by_hand.c billing/debt.c billing/fee.c
     billing/payment.c billing/payment_report.c billing/plan.c billing/topup.c
     budget/budget_added.c budget/budget_binding.c budget/budget_check.c budget/budget_count.c
     budget/budget_default.c budget/budget_mail.c budget/budget_member.c budget/budget_model.c
-    budget/budget_others.c budget/budget_raise.c budget/budget_rows.c budget/budget_state.c
+    budget/budget_others.c budget/budget_picks.c
+    budget/budget_raise.c budget/budget_rows.c budget/budget_state.c
     budget/budget_write.c budget/counted.c budget/counter.c budget/lead_raise.c budget/limit_index.c
     budget/refusing.c budget/run_budget.c budget/threshold.c
     child/aside.c child/child.c child/child_create.c child/child_end.c child/child_hold.c

@@ -5,6 +5,9 @@
 #include "ledger/core/key_block.h"
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/progress.h"
+
+#include <sys/param.h>
 
 static uint32_t hour(const struct core_machine *m)
 {
@@ -14,6 +17,35 @@ static uint32_t hour(const struct core_machine *m)
 static uint16_t changes(const struct core_machine *m, const struct core_org *org)
 {
     return org->changes_hour == hour(m) ? org->changes : 0;
+}
+
+/* The record of the org counts up to CORE_CHANGES_MAX, and its record `progress` the rest. */
+static uint32_t more_changes(struct core_machine *m, const struct proto_uuid *org)
+{
+    const struct core_progress progress = core_progress_get(m, org);
+    if (progress.changes_hour != hour(m))
+        return 0;
+    return progress.more_changes;
+}
+
+uint32_t core_changes_used(struct core_machine *m, const struct proto_uuid *id,
+                           const struct core_org *org)
+{
+    return changes(m, org) + more_changes(m, id);
+}
+
+uint32_t core_changes_max(struct core_machine *m, const struct proto_uuid *id,
+                          const struct core_org *org)
+{
+    const bool is_unknown = core_people_get(m, id)->signed_up && org->deposits <= 0;
+    if (core_machine_level(m) < PROTO_LEVEL_MANY_KEYS || is_unknown)
+        return CORE_CHANGES_MAX;
+    return MAX(CORE_CHANGES_MAX, CORE_CHANGES_PER_RECORD * (org->live_keys + org->live_budgets));
+}
+
+static bool has_no_change_left(struct core_machine *m, const struct core_command *x)
+{
+    return core_changes_used(m, &x->org_id, x->org) >= core_changes_max(m, &x->org_id, x->org);
 }
 
 static uint32_t sessions(const struct core_machine *m, const struct core_token *t)
@@ -92,7 +124,7 @@ enum proto_code core_allowance_check(struct core_machine *m, const struct core_c
         return t && sessions(m, t) >= CORE_SESSIONS_MAX ? PROTO_QUOTA_EXCEEDED : PROTO_OK;
     }
     const struct core_user *u = core_user_get(m, &x->org_id, x->who.user);
-    const bool used_up = counts_for_org(x) ? changes(m, x->org) >= CORE_CHANGES_MAX
+    const bool used_up = counts_for_org(x) ? has_no_change_left(m, x)
                                            : u && own_changes(m, u) >= CORE_USER_CHANGES_MAX;
     return used_up && !stops_something(m, x) ? PROTO_LIMIT_REQUESTS : PROTO_OK;
 }
@@ -134,5 +166,10 @@ void core_allowance_use(struct core_machine *m, const struct core_command *x)
         x->org->changes = (uint16_t)(changes(m, x->org) + 1);
         x->org->changes_hour = hour(m);
         core_touch(m, x->org);
+    } else if (core_machine_level(m) >= PROTO_LEVEL_MANY_KEYS) {
+        const uint32_t before = more_changes(m, &x->org_id);
+        struct core_progress *progress = core_progress_change(m, &x->org_id);
+        progress->more_changes = before + 1;
+        progress->changes_hour = hour(m);
     }
 }

@@ -8,6 +8,7 @@
 #include "ledger/core/cluster.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/billing/plan.h"
+#include "ledger/core/label_index.h"
 #include "ledger/core/refusals.h"
 #include "ledger/core/repeat.h"
 #include "ledger/core/run_keys.h"
@@ -114,8 +115,10 @@ static void run_once(struct core_machine *m, struct core_command *x)
     handlers[kind]->run(m, x);
     if (changes_org && (x->r->code == PROTO_OK || x->r->code == PROTO_SSO_NO_RULE))
         core_scim_revoke_stopped(m, x);
-    if (changes_org)
+    if (changes_org) {
         core_children_review(m, &x->org_id);
+        core_labels_advance(m, &x->org_id, x->org);
+    }
     if (x->who.login)
         core_allowance_use(m, x);
     if (!x->unrecorded && !x->trial)

@@ -6,6 +6,16 @@
 
 #include <errno.h>
 
+bool core_page_skip(struct page *p)
+{
+    return ++p->hidden < CORE_PAGE_HIDDEN_MAX;
+}
+
+bool core_page_wants_more(const struct page *p)
+{
+    return p->q->rows == 0 || p->n < p->q->rows;
+}
+
 bool core_page_add(struct page *p, const struct proto_writer *row)
 {
     if (row->full) {
@@ -18,7 +28,7 @@ bool core_page_add(struct page *p, const struct proto_writer *row)
     if (core_sight_is_narrow(p->sight))
         seen = core_sight_filter(p->m, p->q, p->sight, seen, &spare);
     if (seen.n == 0)
-        return ++p->hidden < CORE_PAGE_HIDDEN_MAX;
+        return core_page_skip(p);
     if (p->n == PROTO_ANSWER_ROWS || p->rows.n + seen.n + 5 > p->rows.cap)
         return false;
     proto_put_bin(&p->rows, seen.p, seen.n);
@@ -29,7 +39,7 @@ bool core_page_add(struct page *p, const struct proto_writer *row)
 void core_page_list(struct page *p, uint32_t last, core_page_row *row)
 {
     for (uint32_t i = p->after; i < last && p->m->failed == 0; i++) {
-        if (!row(p, i + 1)) {
+        if (!core_page_wants_more(p) || !row(p, i + 1)) {
             p->next = i;
             return;
         }
@@ -41,7 +51,7 @@ void core_page_list_back(struct page *p, uint32_t last, core_page_row *row)
     if (p->q->after != 0 && p->q->after <= last)
         last = (uint32_t)p->q->after - 1;
     for (uint32_t i = last; i > 0 && p->m->failed == 0; i--) {
-        if (!row(p, i)) {
+        if (!core_page_wants_more(p) || !row(p, i)) {
             p->next = i + 1;
             return;
         }

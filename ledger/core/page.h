@@ -24,7 +24,7 @@ struct page {
     struct proto_writer rows;
     uint32_t after; /* of the query */
     uint32_t n;     /* rows so far */
-    uint32_t hidden; /* rows that the sight has left out */
+    uint32_t hidden; /* rows that the sight or a hint has left out */
     uint64_t next;  /* the next page goes on after this number; 0: there is none */
     enum proto_code code;
 };
@@ -42,6 +42,10 @@ PROTO_QUERIES(X)
 
 /* Adds what the asker's sight covers of the row. false: the page is full. */
 bool core_page_add(struct page *p, const struct proto_writer *row);
+/* Counts a record that gives no row. false: the page has taken long enough, and ends. */
+bool core_page_skip(struct page *p);
+/* false: the page has as many rows as the query's hint asks for. */
+bool core_page_wants_more(const struct page *p);
 /* Adds the row of a number, if it has one. false: the page is full. */
 typedef bool core_page_row(struct page *p, uint32_t number);
 /* Adds the rows with numbers after p->after up to `last`, until the page is full. */

@@ -5,11 +5,12 @@
  *
  *   rows     A page needs no more rows than this. It applies to every list by number.
  *   label    Keys and budgets: those that this text can stand for (proto/admin/lookup.h).
- *   search   Keys: those that proto_key_row_matches() accepts.
+ *   search   Keys: those whose label, public part, environment or team's name contains this text.
  *   scope, subject, selector
  *            Budgets, rate limits, bindings and prompts: those of this subject, and the wider ones
  *            that can apply to it. Those are the org's, its team's, and the defaults.
- *            Keys: with the scope `team`, the keys of that team.
+ *            Keys: for a team, its keys and those of its members. For a member, the shared keys
+ *            that the member has made.
  *
  * A query for budgets with a label and a subject gets the rows of both.
  */

@@ -4,6 +4,7 @@
 #include "ledger/core/budget/budget_added.h"
 #include "ledger/core/budget/budget_check.h"
 #include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_picks.h"
 #include "ledger/core/budget/budget_state.h"
 #include "ledger/core/budget/refusing.h"
 #include "ledger/core/models.h"
@@ -137,7 +138,7 @@ static bool add_row(struct page *p, struct core_budget_match *found, struct prot
     struct proto_budget_row v;
     fill_row(p, found, name, counts, &v);
     if (p->q->kind == PROTO_QUERY_refusing && v.refusing_since_us == 0)
-        return true;
+        return core_page_skip(p);
     RETURN_ROW(p, budget_row, &v)
 }
 
@@ -227,7 +228,7 @@ static void read_budgets(struct page *p)
     if (of_key)
         list_of_key(p);
     if (p->q->of == 0) {
-        core_page_list(p, p->org->budgets, budget_row);
+        core_page_list_budgets(p, budget_row);
     } else if (core_user_get(p->m, &p->q->org, user)) {
         (void)list_of_member(p, user);
     }
@@ -274,7 +275,7 @@ static void list_refused(struct page *p, struct core_budget *b)
 static void read_refusing(struct page *p)
 {
     if (p->q->of == 0) {
-        core_page_list(p, p->org->budgets, budget_row);
+        core_page_list_budgets(p, budget_row);
         return;
     }
     struct core_budget *b = core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, p->q->of);
