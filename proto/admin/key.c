@@ -91,8 +91,11 @@ void admin_make_secret(struct admin_reader *r,
                        void (*make)(const uint8_t *, const uint8_t *, char *),
                        struct proto_str *public, struct proto_hash *hash)
 {
-    uint8_t random[8 + 32];
-    base_random(random, sizeof random);
+    uint8_t random[ADMIN_SEED_BYTES];
+    if (r->seed != NULL)
+        memcpy(random, r->seed, sizeof random);
+    else
+        base_random(random, sizeof random);
     make(random, random + 8, r->secret);
     explicit_bzero(random, sizeof random);
     *public = (struct proto_str){r->secret + strlen("sk-hf-"), PROTO_KEY_PUBLIC_LEN};
