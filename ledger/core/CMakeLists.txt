@@ -3,6 +3,7 @@
 add_library(holdfast_core STATIC
     access.c account.c alert.c alert_share.c allowance.c apikey.c audit.c audit_merge.c
     audit_prices.c audit_rows.c authority.c binding.c cache.c cache_table.c calendar.c call.c
+    bound_keys.c caller.c
     catalogue.c catalogue_rows.c channel.c charge.c cluster.c courier.c customer.c dedup.c deposit.c
     duty.c execute.c expire.c expiry_queue.c extend.c guardrail.c guardrail_hides.c head.c hold.c
     hold_end.c hold_filter.c hold_list.c idempotency.c invariants.c job.c key_block.c key_owner.c

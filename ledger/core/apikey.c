@@ -7,11 +7,14 @@
 
 #include "ledger/core/access.h"
 #include "ledger/core/binding.h"
+#include "ledger/core/bound_keys.h"
 #include "ledger/core/budget/budget_write.h"
 #include "ledger/core/child/child_end.h"
+#include "ledger/core/fixed_names.h"
 #include "ledger/core/key_block.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/models.h"
+#include "ledger/core/name.h"
 #include "ledger/core/note.h"
 #include "ledger/core/page.h"
 #include "ledger/core/people/key_maker.h"
@@ -85,6 +88,10 @@ static void print_key(struct proto_text *t, uint32_t number, const struct core_a
         proto_text_put(t, " env=");
         proto_text_json(t, core_str(key->env, key->env_n));
     }
+    if (core_key_customer(key).n > 0) {
+        proto_text_put(t, " customer=");
+        proto_text_json(t, core_key_customer(key));
+    }
     if (key->expires_us > 0) {
         proto_text_put(t, " expires=");
         proto_text_time(t, key->expires_us);
@@ -107,12 +114,16 @@ static void set_secret(struct core_apikey *key, const struct proto_hash *secret,
     memcpy(key->public, public.p, public.n);
 }
 
-/* Writes the whole record, as its size depends on the models. `head` has all but the settings. */
+/* Writes the whole record, as its size varies. `head` has all but the settings. */
 static void store_key(struct core_machine *m, struct core_command *x,
                       const struct core_apikey *head, const struct proto_key_set *c)
 {
-    uint8_t models[PROTO_MAX_allowed * (1 + PROTO_NAME_MAX)];
-    size_t n = core_models_pack(c->models.n, c->models.e, models);
+    uint8_t tail[(PROTO_MAX_allowed + 1) * (1 + PROTO_NAME_MAX)];
+    const size_t models_bytes = core_models_pack(c->models.n, c->models.e, tail);
+    const struct proto_allowed customer = {core_name_plain(m, c->customer)};
+    size_t n = models_bytes;
+    if (customer.model.n > 0)
+        n += core_models_pack(1, &customer, tail + n);
     struct core_key k;
     core_key_org_number(&k, CORE_TABLE_key, &x->org_id, c->key);
     struct core_apikey *key = core_put(m, &k, sizeof *key + n);
@@ -125,8 +136,12 @@ static void store_key(struct core_machine *m, struct core_command *x,
     memcpy(key->label, c->label.p, c->label.n);
     memcpy(key->env, c->env.p, c->env.n);
     key->models = (uint16_t)c->models.n;
-    key->models_bytes = (uint16_t)n;
-    memcpy(key->allowed, models, n);
+    key->models_bytes = (uint16_t)models_bytes;
+    key->limited.marks &= (uint8_t)~CORE_MARK_CUSTOMER;
+    if (customer.model.n > 0)
+        key->limited.marks |= CORE_MARK_CUSTOMER;
+    memcpy(key->allowed, tail, n);
+    core_bound_keys_add(m, &x->org_id, c->key, key);
     print_key(&x->after, c->key, key);
 }
 
@@ -245,8 +260,11 @@ static void create_run(struct core_machine *m, struct core_command *x)
         return;
     uint32_t number = ++x->org->keys;
     count_key(m, x, number, &head);
-    struct proto_key_set settings = {
-        .key = number, .label = c->label, .env = c->env, .expires_us = c->expires_us};
+    struct proto_key_set settings = {.key = number,
+                                     .label = c->label,
+                                     .env = c->env,
+                                     .customer = c->customer,
+                                     .expires_us = c->expires_us};
     settings.models.n = c->models.n;
     memcpy(settings.models.e, c->models.e, sizeof c->models.e);
     set_secret(&head, &c->secret, c->public);
@@ -321,6 +339,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
     struct core_apikey head = *key; /* the record is replaced */
     struct proto_key_set now = {.label = core_str(head.label, head.label_n),
                                 .env = core_str(head.env, head.env_n),
+                                .customer = core_key_customer(key),
                                 .expires_us = head.expires_us,
                                 .team = head.team,
                                 .blocked = head.limited.blocked};
@@ -345,6 +364,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
         print_children(&x->before, core_cuts_daily_max(core_cuts_get(m, &x->org_id, number), key));
         head.limited.may_cut = now.children != 0;
     }
+    core_bound_keys_remove(m, &x->org_id, number, key);
     store_key(m, x, &head, &now);
     if (sets_children)
         set_children(m, x, number, now.children);
@@ -391,6 +411,7 @@ void core_apikey_revoke(struct core_machine *m, struct core_command *x, uint32_t
     if (u)
         take_from_user(m, u, number, key);
     core_children_end_all(m, &x->org_id, number);
+    core_bound_keys_remove(m, &x->org_id, number, key);
     key->revoked = 1;
     core_touch(m, key);
     x->org->live_keys--;
@@ -538,16 +559,14 @@ const struct core_handler core_handle_operator_rotate = {
     .check = operator_check, .run = operator_run, .org = CORE_ORG_NONE};
 
 /* ---- queries ---- */
-static bool key_row(struct page *p, uint32_t number)
+struct proto_key_row core_apikey_row(struct page *p, uint32_t number, const struct core_apikey *key)
 {
-    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, number);
-    if (!key)
-        return true;
     struct proto_key_row v = {.key = number,
                               .team = key->team,
                               .public = core_str(key->public, key->public_n),
                               .label = core_str(key->label, key->label_n),
                               .env = core_str(key->env, key->env_n),
+                              .customer = core_key_customer(key),
                               .revoked = key->revoked,
                               .blocked = key->limited.blocked,
                               .blocked_by = core_key_blocker(key),
@@ -584,6 +603,15 @@ static bool key_row(struct page *p, uint32_t number)
         key->team != 0 ? core_get_numbered(p->m, CORE_TABLE_team, &p->q->org, key->team) : NULL;
     if (team && team->limited.blocked && !key->revoked)
         v.stop = PROTO_KEY_STOP_team_blocked;
+    return v;
+}
+
+static bool key_row(struct page *p, uint32_t number)
+{
+    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, number);
+    if (!key)
+        return true;
+    const struct proto_key_row v = core_apikey_row(p, number, key);
     RETURN_ROW(p, key_row, &v)
 }
 

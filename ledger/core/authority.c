@@ -213,7 +213,7 @@ bool core_authority_may_read(const struct core_authority *who, unsigned kind)
         return false;
     if (who->child) /* The other queries of a key would show the root's usage and batches. */
         return kind == PROTO_QUERY_whoami || kind == PROTO_QUERY_rules ||
-               kind == PROTO_QUERY_topup || kind == PROTO_QUERY_child;
+               kind == PROTO_QUERY_topup || kind == PROTO_QUERY_child || kind == PROTO_QUERY_left;
     return proto_rights_read(who->rights, kind);
 }
 

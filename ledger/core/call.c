@@ -5,6 +5,7 @@
 
 #include "ledger/core/calendar.h"
 #include "ledger/core/child/child_hold.h"
+#include "ledger/core/fixed_names.h"
 #include "ledger/core/name.h"
 
 void core_call_tell(struct core_machine *m, const struct core_org *org, struct core_call *call)
@@ -35,10 +36,7 @@ void core_call_tell_named(struct core_machine *m, const struct core_command *x,
         {&r->customer, &r->user, &r->agent, &r->session, &call->env},
         {&t->customer, &t->user, &t->agent, &t->session, &call->env}};
     struct proto_str *const *names = of_kind[copy.head.kind == PROTO_CMD_tally];
-    if (x->who.child)
-        core_child_rename(x->who.child, names);
-    if (key && key->env_n > 0)
-        call->env = core_str(key->env, key->env_n);
+    core_names_fix(key, x->who.child, names);
     for (unsigned i = 0; i < CORE_CHILD_LABEL; i++)
         *names[i] = core_name_plain(m, *names[i]);
     call->command = &copy;

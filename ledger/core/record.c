@@ -173,8 +173,15 @@ static bool head_fits(const struct core_head *h, size_t vlen)
 
 static bool key_fits(const struct core_apikey *k, size_t vlen)
 {
-    return vlen >= sizeof *k && vlen == sizeof *k + k->models_bytes &&
-           k->public_n <= PROTO_PUBLIC_MAX && k->label_n <= PROTO_NAME_MAX &&
+    if (vlen < sizeof *k)
+        return false;
+    size_t size = sizeof *k + k->models_bytes;
+    if (k->limited.marks & CORE_MARK_CUSTOMER) {
+        if (vlen <= size || k->allowed[k->models_bytes] > PROTO_NAME_MAX)
+            return false;
+        size += 1u + k->allowed[k->models_bytes];
+    }
+    return vlen == size && k->public_n <= PROTO_PUBLIC_MAX && k->label_n <= PROTO_NAME_MAX &&
            k->env_n <= PROTO_NAME_MAX;
 }
 

@@ -370,6 +370,7 @@ enum {
     CORE_MARK_GIVEN_UP = 4,   /* The member has revoked the key while it was blocked. */
     CORE_MARK_SIGN_IN = 8,    /* A sign-in has made the key, whatever its label says now. */
     CORE_MARK_OLD_BLOCK = 16, /* The block is older than CORE_MARK_SIGN_IN. */
+    CORE_MARK_CUSTOMER = 32,  /* The record ends with a customer (fixed_names.h). */
 };
 enum { CORE_HAS_HAD_BLOCK = 1 };
 
@@ -512,7 +513,8 @@ struct core_team {
     char name[PROTO_NAME_MAX];
 };
 
-/* Followed by the allowed models: `models` times a length byte and the name. */
+/* Followed by the allowed models: `models` times a length byte and the name. With CORE_MARK_CUSTOMER,
+ * the key's customer follows in the same form. */
 struct core_apikey {
     struct proto_hash cred;
     int64_t expires_us, created_us;
@@ -1304,7 +1306,7 @@ _Static_assert(sizeof(struct core_hold) + sizeof(uint64_t) + sizeof(struct core_
                        CORE_HOLD_RATES * sizeof(struct core_hold_rate) <=
                    CORE_VALUE_MAX,
                "the largest hold");
-_Static_assert(sizeof(struct core_apikey) + PROTO_MAX_allowed * (1 + PROTO_NAME_MAX) <=
+_Static_assert(sizeof(struct core_apikey) + (PROTO_MAX_allowed + 1) * (1 + PROTO_NAME_MAX) <=
                    CORE_VALUE_MAX,
                "the largest key");
 _Static_assert(sizeof(struct core_price) + PROTO_MAX_point * sizeof(struct proto_point) <=

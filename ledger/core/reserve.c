@@ -17,6 +17,7 @@
 #include "ledger/core/child/child_hold.h"
 #include "ledger/core/credit.h"
 #include "ledger/core/customer.h"
+#include "ledger/core/fixed_names.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/idempotency.h"
 #include "ledger/core/invariants.h"
@@ -438,12 +439,7 @@ static void find_subject(const struct core_command *x, struct core_apikey *key,
                                .customer = c->customer,
                                .user = c->user,
                                .session = c->session};
-    if (x->who.child) {
-        struct proto_str *const fixed[] = {&s->customer, &s->user, &s->agent, &s->session, &s->env};
-        core_child_rename(x->who.child, fixed);
-    }
-    if (key->env_n > 0)
-        s->env = core_str(key->env, key->env_n);
+    core_subject_fix(s, x->who.child);
 }
 
 static enum proto_code decide(struct core_machine *m, struct core_command *x, struct admission *a)

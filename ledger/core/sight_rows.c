@@ -71,6 +71,17 @@ static bool key_rule(struct filter *f)
     return true;
 }
 
+/* The reader has checked that the sight covers the key (caller.c). */
+static bool caller_rule(struct filter *f)
+{
+    struct proto_caller_row v;
+    if (!proto_caller_row_get(&f->row, &v) || v.key.n == 0)
+        return false;
+    v.key.e[0].spent = total_of(f, v.key.e[0].member, v.key.e[0].spent);
+    proto_caller_row_put(f->reduced, &v);
+    return true;
+}
+
 static bool child_rule(struct filter *f)
 {
     struct proto_child_row v;
@@ -193,6 +204,7 @@ static rule *const rules[PROTO_QUERY_LAST + 1] = {
     [PROTO_QUERY_teams] = team_rule,
     [PROTO_QUERY_members] = member_rule,
     [PROTO_QUERY_keys] = key_rule,
+    [PROTO_QUERY_caller] = caller_rule,
     [PROTO_QUERY_children] = child_rule,
     [PROTO_QUERY_child] = child_rule,
     [PROTO_QUERY_holds] = hold_rule,
@@ -205,6 +217,7 @@ static rule *const rules[PROTO_QUERY_LAST + 1] = {
     [PROTO_QUERY_budget] = budget_rule,
     [PROTO_QUERY_member_budgets] = budget_rule,
     [PROTO_QUERY_refusing] = budget_rule,
+    [PROTO_QUERY_left] = budget_rule,
     [PROTO_QUERY_alerts] = alert_rule,
     [PROTO_QUERY_orgs] = org_rule,
     [PROTO_QUERY_billing] = billing_rule,

@@ -217,7 +217,8 @@ PROTO_DECLARE(team_delete)
  * one of this user. Such a key is in its user's team: `team` must be 0 or that one.
  * blocked: it is made blocked, as in key_set.
  * children: how many child keys its tree may cut a day (child.h); 0: PROTO_CHILD_CUTS.
- * no_children: it cuts none and holds nothing for tools, like a key from below that level. */
+ * no_children: it cuts none and holds nothing for tools, like a key from below that level.
+ * env, customer: these replace the names that its calls and its child keys give; empty: none. */
 #define PROTO_FIELDS_key_create(F)                                                                 \
     F(U32, team, 0)                                                                                \
     F(STR, public, PROTO_PUBLIC_MAX)                                                               \
@@ -235,7 +236,9 @@ PROTO_DECLARE(team_delete)
     F(BOOL, blocked, 0)                                                                            \
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
     F(U32, children, 0)                                                                            \
-    F(BOOL, no_children, 0)
+    F(BOOL, no_children, 0)                                                                        \
+    F(LEVEL, customers, PROTO_LEVEL_KEY_CUSTOMER)                                                  \
+    F(STR, customer, PROTO_NAME_MAX)
 PROTO_DECLARE(key_create)
 /* holdfast-run's keys have a label that begins with this text (ledger/core/run_keys.h). */
 #define PROTO_RUN_LABEL "run-"
@@ -264,7 +267,9 @@ PROTO_DECLARE(key_revoke)
     F(U32, team, 0)                                                                                \
     F(BOOL, blocked, 0)                                                                            \
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
-    F(U32, children, 0)
+    F(U32, children, 0)                                                                            \
+    F(LEVEL, customers, PROTO_LEVEL_KEY_CUSTOMER)                                                  \
+    F(STR, customer, PROTO_NAME_MAX)
 PROTO_DECLARE(key_set)
 /* Returns whether the command gives `blocked` and no other setting, as a team's lead must. */
 static inline bool proto_key_set_only_blocks(const struct proto_key_set *c)
@@ -571,7 +576,7 @@ enum proto_share {
  * most_tokens: that it can need at most, for limits that are strict.
  * least_tokens, cached_tokens, cacheable: how much of `tokens` is a guess, or may be free (tokens.h).
  * customer, user, agent, env, session: whose budgets the call counts towards; empty: nobody's. If
- *     the API key has an env, that one counts.
+ *     the API key has an env or a customer, that one counts.
  * idempotency: SHA-256 of the client's Idempotency-Key; none: it sent none. Of several calls with
  *     the same API key and the same value, only one is made.
  * replaces: a released hold of the same call, which was sent to a provider that failed. Limits on

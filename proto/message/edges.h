@@ -66,6 +66,7 @@ const char *proto_edge_state_name(unsigned state);
  *   lines      proto_attention_row messages, for what only an edge can see
  *   sightings  proto_sighting messages (lone.h), of the edge itself and of the nodes
  *   offer      what its configuration offers to guardrails (guard_offer.h); empty: it does not tell
+ *   settings   those that all edges must share (edge_settings.h); empty: it does not tell
  * The leader takes two fields from the edge's TLS connection:
  *   certificate  the name in its certificate, such as "edge-10"; empty if holdfastctl did not issue it
  *   key_id       the id of that certificate's key, in hex (proto/net/revoked.h) */
@@ -86,7 +87,8 @@ const char *proto_edge_state_name(unsigned state);
     F(STR, certificate, PROTO_NAME_MAX)                                                            \
     F(STR, key_id, PROTO_NAME_MAX)                                                                 \
     F(LEVEL, offers, PROTO_LEVEL_INHERITS)                                                         \
-    F(BIN, offer, PROTO_EDGE_REPORT_MAX)
+    F(BIN, offer, PROTO_EDGE_REPORT_MAX)                                                           \
+    F(BIN, settings, PROTO_EDGE_REPORT_MAX)
 PROTO_DECLARE(edge_row)
 /* Returns whether the edge runs a version before this one, such as "0.19.0". */
 bool proto_edge_is_before(const struct proto_edge_row *edge, const char *version);

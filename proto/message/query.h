@@ -122,14 +122,18 @@ PROTO_DECLARE(query_head)
     X(59, refusing, budget_row, read, none)                                                        \
     X(60, duty, duty_row, deliver, none) /* one row */                                             \
     X(61, unconfirmed, unconfirmed_row, operate, none) /* of head.org, or of all */                \
-    X(62, repeat, repeat_row, identify, none) /* see repeat.h */
+    X(62, repeat, repeat_row, identify, none) /* see repeat.h */                                   \
+    X(63, caller, caller_row, read, none) /* one row; see caller_row for both */                   \
+    X(64, left, budget_row, read, call)   /* the budgets that bind the caller; one page */
 
 /* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org.
- * With PROTO_BUDGETS_WIDER, a personal key also gets its team's and org's budgets on all models. */
+ * With PROTO_BUDGETS_WIDER, a key also gets those of its fixed customer, and a personal key its team's
+ * and org's budgets on all models. The query `left` gives a key the same rows, and a child key those
+ * of its fixed customer. */
 enum { PROTO_BUDGETS_BINDING = 1, PROTO_BUDGETS_WIDER = INT32_MAX };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
-enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 62 };
+enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 64 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all.
@@ -305,8 +309,28 @@ PROTO_DECLARE(team_row)
     F(BOOL, has_children, 0)                                                                       \
     F(LEVEL, lead_blocks, PROTO_LEVEL_LEAD_BLOCKS)                                                 \
     F(U8, blocked_by, 0)                                                                           \
-    F(BOOL, bars_sign_in, 0)
+    F(BOOL, bars_sign_in, 0)                                                                       \
+    F(LEVEL, customers, PROTO_LEVEL_KEY_CUSTOMER)                                                  \
+    F(STR, customer, PROTO_NAME_MAX)
 PROTO_DECLARE(key_row)
+enum { PROTO_MAX_key_row = 1 };
+
+/* The queries `caller` and `left` are about the calls of one *caller*: the key `of`, the customer
+ * `name`, or both. A customer without a key calls with a key of the team `after`. If neither is
+ * given, the customer calls with the newest shared key that is bound to it, if there is one.
+ *
+ * key: the caller's key, if it has one. customer: the name under which its calls count.
+ * blocked: that customer is blocked. refusal: the enum proto_code that refuses all its calls now,
+ * whatever its budgets have left; 0: there is none. balance: what the org can still spend, with its
+ * credit line; PROTO_NO_LIMIT if that line is unlimited, or the asker may not see the balance. */
+#define PROTO_FIELDS_caller_row(F)                                                                 \
+    F(LIST, key, key_row)                                                                          \
+    F(STR, team_name, PROTO_NAME_MAX)                                                              \
+    F(STR, customer, PROTO_NAME_MAX)                                                               \
+    F(BOOL, blocked, 0)                                                                            \
+    F(U16, refusal, 0)                                                                             \
+    F(I64, balance, 0)
+PROTO_DECLARE(caller_row)
 
 PROTO_DECLARE(child_row)
 PROTO_DECLARE(note_row)

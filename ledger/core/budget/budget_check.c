@@ -129,6 +129,8 @@ static bool is_due(const struct core_machine *m, const struct core_budget *b,
     if (b->models_bytes == 0)
         return !matches->again;
     matches->narrowed = true;
+    if (matches->listing)
+        return true;
     return matches->model && core_budget_counts_model(m, b, matches->model);
 }
 
@@ -137,6 +139,8 @@ static bool is_full(const struct core_budget_matches *matches)
     uint32_t binding = 0;
     if (matches->n < CORE_HOLD_COUNTERS)
         return false;
+    if (matches->listing)
+        return matches->n == CORE_HOLD_COUNTERS_ALL;
     for (uint32_t i = 0; i < matches->n; i++)
         if (!matches->e[i].replaced)
             binding++;
@@ -221,7 +225,7 @@ _Static_assert(CORE_HOLD_COUNTERS + 2 * CORE_BUDGETS_PER_SUBJECT <= CORE_HOLD_CO
 static void add_replaced(struct core_machine *m, const struct core_subject *s,
                          struct core_budget *b, struct core_budget_matches *matches)
 {
-    if (core_machine_level(m) < PROTO_LEVEL_DEFAULTS || !is_due(m, b, matches))
+    if (core_machine_level(m) < PROTO_LEVEL_DEFAULTS || matches->listing || !is_due(m, b, matches))
         return;
     struct core_budget_match *match = &matches->e[matches->n++];
     core_budget_find_member(m, &s->org_id, s->org, b, s->apikey->user, match);
@@ -278,9 +282,19 @@ void core_budget_match(struct core_machine *m, const struct core_subject *s,
 {
     matches->n = 0;
     matches->overflow = matches->running = matches->narrowed = matches->again = false;
+    matches->listing = false;
     matches->model = NULL;
     add_of_caller(m, s, matches);
     matches->any_model = matches->n;
+}
+
+void core_budget_match_all(struct core_machine *m, const struct core_subject *s,
+                           struct core_budget_matches *matches)
+{
+    *matches = (struct core_budget_matches){.listing = true};
+    add_of_caller(m, s, matches);
+    if (matches->overflow)
+        core_budget_match(m, s, matches);
 }
 
 /* Whether add_named has not looked for `other` when it looked for `name`. */

@@ -40,6 +40,7 @@ struct core_budget_matches {
     bool has_parts;     /* some are of_others */
     bool narrowed;      /* some were passed that count only some models */
     bool again;         /* only those are looked for */
+    bool listing;       /* budgets are wanted whichever models they count */
     const struct proto_candidate *model; /* while its budgets are looked for; else NULL */
     bool running;       /* they are of an open hold, not of a new one */
     struct core_budget_match e[CORE_HOLD_COUNTERS_ALL];
@@ -88,6 +89,10 @@ int64_t core_budget_headroom(const struct core_budget_match *match);
 /* The budgets that apply to a new hold, but for those of its model. */
 void core_budget_match(struct core_machine *m, const struct core_subject *s,
                        struct core_budget_matches *matches);
+/* The same for a list: it also has the budgets that count only some models, if they all fit. No hold
+ * can be made of the result. */
+void core_budget_match_all(struct core_machine *m, const struct core_subject *s,
+                           struct core_budget_matches *matches);
 /* Adds the budgets of a model and its provider, in place of those of the model before. */
 void core_budget_match_model(struct core_machine *m, const struct core_subject *s,
                              const struct proto_candidate *model,

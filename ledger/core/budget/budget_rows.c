@@ -7,10 +7,12 @@
 #include "ledger/core/budget/budget_picks.h"
 #include "ledger/core/budget/budget_state.h"
 #include "ledger/core/budget/refusing.h"
+#include "ledger/core/caller.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/page.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/sight_refusal.h"
 
 /* The user whose personal key asks; 0: none. */
 static uint32_t asking_user(struct page *p)
@@ -192,48 +194,67 @@ static bool list_of_member(struct page *p, uint32_t user)
     return true;
 }
 
-static void list_of_key(struct page *p)
-{
-    const struct core_budget_index *index = budgets_of(p, PROTO_SCOPE_key, p->who.key);
-    for (uint32_t i = 0; index && i < index->n; i++)
-        (void)budget_row(p, index->budget[i]);
-}
+/* ---- the budgets that bind a caller ---- */
 
-static void list_caps(struct page *p, const struct core_budget_index *index)
+/* A shared key may be in a customer's hands, so it learns nothing about its team and org. A child key
+ * learns nothing about its root. */
+static bool key_may_see(struct page *p, const struct core_subject *s, const struct core_budget *b)
 {
-    for (uint32_t i = 0; index && i < index->n; i++) {
-        struct core_budget_match found;
-        struct core_budget *b =
-            core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, index->budget[i]);
-        if (!b || b->deleted || !core_budget_is_ceiling(b))
-            continue;
-        core_budget_find(p->m, &p->q->org, p->org, b, core_str("", 0), &found);
-        (void)add_row(p, &found, core_str("", 0), true);
+    const bool wider = p->q->kind == PROTO_QUERY_left || p->q->of == PROTO_BUDGETS_WIDER;
+    switch (b->scope) {
+    case PROTO_SCOPE_customer:
+        return wider && !core_sight_hides_refusal(p->m, &p->q->cred, b->scope);
+    case PROTO_SCOPE_key:
+    case PROTO_SCOPE_member:
+        return !p->who.child;
+    case PROTO_SCOPE_team:
+    case PROTO_SCOPE_org:
+        return wider && !p->who.child && s->apikey->user != 0 && core_budget_is_ceiling(b);
+    default:
+        return false;
     }
 }
 
-static void list_wider(struct page *p)
+static void list_in_scope(struct page *p, const struct core_subject *s,
+                          struct core_budget_matches *matches, uint8_t scope)
 {
-    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, p->who.key);
-    if (!key || key->user == 0 || p->who.child || core_machine_level(p->m) < PROTO_LEVEL_BINDING)
+    if (scope == PROTO_SCOPE_key && s->key == 0)
         return;
-    list_caps(p, budgets_of(p, PROTO_SCOPE_team, key->team));
-    list_caps(p, budgets_of(p, PROTO_SCOPE_org, 0));
+    for (uint32_t i = 0; i < matches->n; i++) {
+        struct core_budget_match *match = &matches->e[i];
+        if (match->budget->scope != scope || match->replaced)
+            continue;
+        if (p->who.role != PROTO_ROLE_key || key_may_see(p, s, match->budget))
+            (void)add_row(p, match, match->instance, true);
+    }
 }
+
+/* The list comes from the walk that admits a call. The narrowest budgets come first. */
+static void read_left(struct page *p)
+{
+    static const uint8_t scopes[] = {PROTO_SCOPE_key, PROTO_SCOPE_member, PROTO_SCOPE_customer,
+                                     PROTO_SCOPE_env, PROTO_SCOPE_team,   PROTO_SCOPE_org};
+    struct core_caller caller;
+    struct core_budget_matches matches;
+    if (!core_caller_find(p, &caller) || caller.subject.apikey->revoked)
+        return;
+    core_budget_match_all(p->m, &caller.subject, &matches);
+    for (size_t i = 0; i < sizeof scopes; i++)
+        list_in_scope(p, &caller.subject, &matches, scopes[i]);
+}
+
+const struct core_reader core_read_left = {.rows = read_left};
+
+/* ---- other lists ---- */
 
 static void read_budgets(struct page *p)
 {
-    const bool of_key = p->who.role == PROTO_ROLE_key && p->q->of != 0;
-    const uint32_t user = of_key ? asking_user(p) : p->q->of;
-    if (of_key)
-        list_of_key(p);
-    if (p->q->of == 0) {
+    if (p->q->of == 0)
         core_page_list_budgets(p, budget_row);
-    } else if (core_user_get(p->m, &p->q->org, user)) {
-        (void)list_of_member(p, user);
-    }
-    if (of_key && p->q->of == PROTO_BUDGETS_WIDER)
-        list_wider(p);
+    else if (p->who.role == PROTO_ROLE_key)
+        read_left(p);
+    else if (core_user_get(p->m, &p->q->org, p->q->of))
+        (void)list_of_member(p, p->q->of);
 }
 
 const struct core_reader core_read_budgets = {.rows = read_budgets};

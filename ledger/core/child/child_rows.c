@@ -2,6 +2,7 @@
  * The queries `children` and `child` (proto/message/child.h).
  */
 #include "ledger/core/child/child.h"
+#include "ledger/core/fixed_names.h"
 #include "ledger/core/models.h"
 #include "ledger/core/page.h"
 
@@ -37,12 +38,7 @@ static bool child_row(struct page *p, struct core_child *c)
                                 .cut_short = c->cut_short,
                                 .budget = c->budget,
                                 .set_aside = c->set_aside,
-                                .label = core_child_text(c, CORE_CHILD_LABEL),
-                                .customer = core_child_text(c, CORE_CHILD_CUSTOMER),
-                                .user = core_child_text(c, CORE_CHILD_USER),
-                                .agent = core_child_text(c, CORE_CHILD_AGENT),
-                                .session = core_child_text(c, CORE_CHILD_SESSION),
-                                .env = core_child_text(c, CORE_CHILD_ENV)};
+                                .label = core_child_text(c, CORE_CHILD_LABEL)};
     v.written_off = core_child_written_off(p->m, &p->q->org, c);
     v.spent -= v.written_off;
     if (v.state == PROTO_CHILD_active && c->parent == 0 &&
@@ -50,8 +46,8 @@ static bool child_row(struct page *p, struct core_child *c)
         v.set_aside = false;
     v.models.n = core_models_unpack(c->tail, c->models_bytes, v.models.e);
     const struct core_apikey *root = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, c->key);
-    if (root && root->env_n > 0)
-        v.env = core_str(root->env, root->env_n);
+    struct proto_str *const names[] = {&v.customer, &v.user, &v.agent, &v.session, &v.env};
+    core_names_fix(root, c, names);
     if (root && !p->who.child)
         v.key_label = core_str(root->label, root->label_n);
     RETURN_ROW(p, child_row, &v)
