@@ -150,7 +150,8 @@ static void answer_whole(struct edge_exchange *x, struct head *h, bool has_event
     const bool plain =
         x->reply.mode != RELAY_ERROR && edge_transcript_unwrap(&x->request.call, &x->reply.answer);
     add(h, "content-type", plain ? EDGE_TRANSCRIPT_TYPE : x->reply.content_type);
-    add(h, x->request.call.dialect->request_id, x->reply.request_id);
+    const bool has_id = x->reply.request_id[0] != '\0';
+    add(h, x->request.call.dialect->request_id, has_id ? x->reply.request_id : h->hold);
     add(h, "retry-after", x->reply.retry_after);
     if (x->reply.mode == RELAY_ERROR)
         add(h, "x-should-retry", forbids_retry(x) ? "false" : NULL);

@@ -5,6 +5,7 @@
 
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failover/failure.h"
+#include "edge/exchange/reply/request_id.h"
 #include "edge/exchange/reply/shortened.h"
 #include "edge/mirror/unpriced.h"
 
@@ -50,6 +51,7 @@ void exchange_report_ending(struct edge_exchange *x, struct proto_command *c, ui
     *(settles ? &s->took_ms : &r->took_ms) = ms_until(x, now_us);
     *(settles ? &s->first_ms : &r->first_ms) = ms_until(x, x->reply.first_byte_us);
     *(settles ? &s->provider : &r->provider) = proto_str_of(x->request.route->provider->name);
+    *(settles ? &s->request : &r->request) = exchange_request_hash(x);
     exchange_trace_ending(x, c, now_us);
     x->reply.sent_us = 0;
 }

@@ -40,23 +40,14 @@ bool core_charge_fits(const struct core_org *org, int64_t cost, int64_t fee)
            proto_sub(org->account[CORE_WRITEOFF], cost, &sum);
 }
 
-/* One hold's payment on its way. */
-struct payment {
-    struct core_machine *m;
-    const struct proto_uuid *org_id, *id;
-    struct core_org *org;
-    struct core_hold *h;
-    struct core_charge *ch;
-};
-
-static void move(const struct payment *p, enum core_account from, enum core_account to,
+static void move(const struct core_charging *p, enum core_account from, enum core_account to,
                  int64_t amount, enum core_transfer_kind kind)
 {
     core_transfer(p->m, p->org_id, p->org, from, to, amount, kind, p->id);
 }
 
 /* The operator bears what is not paid. */
-static void write_off(const struct payment *p)
+static void write_off(const struct core_charging *p)
 {
     struct core_charge *ch = p->ch;
     int64_t most = CORE_WRITEOFF_MAX + p->org->account[CORE_WRITEOFF];
@@ -67,7 +58,7 @@ static void write_off(const struct payment *p)
 
 /* What the hold does not cover is taken from promo, then from available and the credit line.
  * Returns how much was taken. */
-static int64_t pay_overrun(const struct payment *p)
+static int64_t pay_overrun(const struct core_charging *p)
 {
     struct core_charge *ch = p->ch;
     const int64_t *account = p->org->account;
@@ -88,7 +79,7 @@ static int64_t pay_overrun(const struct payment *p)
 }
 
 /* Fills and returns `others`. NULL: the hold has no parts. */
-static const int64_t *spent_by_others(const struct payment *p,
+static const int64_t *spent_by_others(const struct core_charging *p,
                                       int64_t others[CORE_HOLD_COUNTERS_ALL])
 {
     const struct core_charge *ch = p->ch;
@@ -100,7 +91,7 @@ static const int64_t *spent_by_others(const struct payment *p,
 }
 
 /* Ends the hold in its budgets and child keys. */
-static void count(const struct payment *p)
+static void count(const struct core_charging *p)
 {
     struct core_charge *ch = p->ch;
     const int64_t amount = core_hold_amount(p->h) - ch->retaken;
@@ -125,7 +116,7 @@ static void count(const struct payment *p)
 
 /* The hold pays the cost first, then the fee, and what is left goes back. What it does not cover of
  * the fee is not charged. */
-static void pay_from_hold(const struct payment *p)
+static void pay_from_hold(const struct core_charging *p)
 {
     struct core_charge *ch = p->ch;
     if (core_hold_has_optional(p->h)) {
@@ -152,7 +143,7 @@ static void pay_from_hold(const struct payment *p)
 }
 
 /* Gives back `amount` of what `from` received, to promo as far as `promo` is left of it. */
-static void give_back(const struct payment *p, enum core_account from, int64_t amount,
+static void give_back(const struct core_charging *p, enum core_account from, int64_t amount,
                       int64_t *promo)
 {
     int64_t part = least(amount, *promo);
@@ -163,7 +154,7 @@ static void give_back(const struct payment *p, enum core_account from, int64_t a
 
 /* What is left of an assumed charge. A rebate may have given back a part of it already. *room: by how
  * much the balance can still grow. */
-static int64_t corrected(const struct payment *p, enum core_account in, int64_t assumed,
+static int64_t corrected(const struct core_charging *p, enum core_account in, int64_t assumed,
                          int64_t real, int64_t *room)
 {
     const int64_t back = least(least(assumed - least(real, assumed), p->org->account[in]), *room);
@@ -172,7 +163,7 @@ static int64_t corrected(const struct payment *p, enum core_account in, int64_t 
 }
 
 /* The whole hold was charged on the assumption that the call was made. A lower cost corrects that. */
-static void correct_assumed(const struct payment *p)
+static void correct_assumed(const struct core_charging *p)
 {
     struct core_charge *ch = p->ch;
     int64_t amount = core_hold_amount(p->h);
@@ -197,7 +188,7 @@ static void correct_assumed(const struct payment *p)
 
 /* Takes a cost and a fee from the balance, which covers them. They pass through `held`, like those
  * of any hold. */
-static void pay_from_balance(const struct payment *p, int64_t cost, int64_t fee)
+static void pay_from_balance(const struct core_charging *p, int64_t cost, int64_t fee)
 {
     struct core_hold drawn = {0};
     core_hold_draw(p->m, p->org_id, p->org, &drawn, p->id, cost + fee);
@@ -211,7 +202,7 @@ static void pay_from_balance(const struct payment *p, int64_t cost, int64_t fee)
 
 /* The call owes this cost and fee, of which the assumed charge has paid a part. The charge rises by
  * at most the hold's freed part. */
-static void raise_assumed(const struct payment *p, int64_t cost, int64_t fee)
+static void raise_assumed(const struct core_charging *p, int64_t cost, int64_t fee)
 {
     struct core_charge *ch = p->ch;
     const int64_t freed = core_hold_freed(p->h);
@@ -232,7 +223,7 @@ static void raise_assumed(const struct payment *p, int64_t cost, int64_t fee)
         core_path_free(p->m, p->org_id, *core_hold_child(p->h), -ch->retaken, 0);
 }
 
-static void pay_assumed(const struct payment *p)
+static void pay_assumed(const struct core_charging *p)
 {
     const int64_t cost = p->ch->cost;
     const int64_t fee = p->ch->fee;
@@ -241,7 +232,7 @@ static void pay_assumed(const struct payment *p)
         raise_assumed(p, cost, fee);
 }
 
-static void count_for_key(const struct payment *p, int64_t spent)
+static void count_for_key(const struct core_charging *p, int64_t spent)
 {
     struct core_apikey *key =
         spent != 0 ? core_get_numbered(p->m, CORE_TABLE_key, p->org_id, p->h->key) : NULL;
@@ -256,7 +247,7 @@ static void count_for_key(const struct payment *p, int64_t spent)
     }
 }
 
-static void tell(const struct payment *p)
+static void tell(const struct core_charging *p)
 {
     const struct core_charge *ch = p->ch;
     const struct core_hold *h = p->h;
@@ -273,7 +264,8 @@ static void tell(const struct payment *p)
                              .fee = ch->paid_fee,
                              .written_off = ch->cost - ch->paid_cost,
                              .paid_cost = ch->paid_cost,
-                             .paid_fee = ch->paid_fee};
+                             .paid_fee = ch->paid_fee,
+                             .payment = p};
     if (!ch->command)
         call.event = PROTO_EVENT_ASSUMED;
     else if (h->state > CORE_HOLD_UNCONFIRMED)
@@ -287,7 +279,7 @@ static void tell(const struct payment *p)
     core_call_tell(p->m, p->org, &call);
 }
 
-static void pay_preconditions(const struct payment *p)
+static void pay_preconditions(const struct core_charging *p)
 {
     const struct core_charge *ch = p->ch;
     core_org_invariants(p->m, p->org);
@@ -297,7 +289,7 @@ static void pay_preconditions(const struct payment *p)
     CORE_INVARIANT(p->m, ch->paid_cost == 0 && ch->paid_fee == 0 && ch->released == 0);
 }
 
-static void pay_postconditions(const struct payment *p, const struct core_balances *before)
+static void pay_postconditions(const struct core_charging *p, const struct core_balances *before)
 {
     if (p->m->failed)
         return;
@@ -335,7 +327,8 @@ static void pay_postconditions(const struct payment *p, const struct core_balanc
 void core_charge_pay(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                      struct core_hold *h, const struct proto_uuid *id, struct core_charge *ch)
 {
-    const struct payment p = {.m = m, .org_id = org_id, .id = id, .org = org, .h = h, .ch = ch};
+    const struct core_charging p = {
+        .m = m, .org_id = org_id, .id = id, .org = org, .h = h, .ch = ch};
     struct core_balances before;
     memcpy(before.account, org->account, sizeof before.account);
     INVARIANTS(pay_preconditions(&p));
@@ -378,7 +371,8 @@ struct core_closed *core_charge_close(struct core_machine *m, struct core_comman
     uint8_t bytes[CORE_COUNTED_BYTES];
     struct proto_writer counted = proto_writer_over(bytes, sizeof bytes);
     if (m->group.level >= PROTO_LEVEL_WRITE_OFFS) {
-        const struct payment p = {.m = m, .org_id = &x->org_id, .org = x->org, .h = h, .ch = ch};
+        const struct core_charging p = {
+            .m = m, .org_id = &x->org_id, .org = x->org, .h = h, .ch = ch};
         int64_t others[CORE_HOLD_COUNTERS_ALL];
         core_counted_write(m, &counted, h, ch->paid_cost + ch->paid_fee, ch->counted_off,
                            spent_by_others(&p, others));

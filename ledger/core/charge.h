@@ -12,6 +12,7 @@
 #define HOLDFAST_LEDGER_CORE_CHARGE_H
 
 #include "ledger/core/hold.h"
+#include "proto/message/bill.h"
 
 struct core_charge {
     const struct proto_command *command; /* that ends the hold; NULL: time does */
@@ -25,6 +26,16 @@ struct core_charge {
     int64_t cached; /* the part of them that the provider read from its cache */
     uint8_t flags;  /* enum proto_result_flag */
     bool by_option; /* as in the settled shape */
+    uint8_t basis;  /* enum proto_basis */
+};
+
+/* One hold's payment on its way. */
+struct core_charging {
+    struct core_machine *m;
+    const struct proto_uuid *org_id, *id;
+    struct core_org *org;
+    struct core_hold *h;
+    struct core_charge *ch;
 };
 
 /* Splits an amount that includes the fee: cost + fee = amount. */

@@ -113,7 +113,7 @@ struct core_call {
     struct proto_str model, env;      /* of one that is opened or refused */
     int64_t cost, fee, written_off;   /* what the event adds to them; may be negative */
     int64_t paid_cost, paid_fee;      /* what the org has paid in all for a call that has ended */
-    const struct core_payment *payment; /* for core_bill_of (bill.h); NULL: no hold has paid */
+    const struct core_charging *payment; /* for bill.h; NULL: no hold has paid */
 };
 
 /* Sees what happens while an entry is applied: for reports and for the replay tool. */

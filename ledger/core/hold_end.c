@@ -19,7 +19,7 @@ static void hold_end_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_hold_end *v = &x->c->body.hold_end;
     struct core_hold *h = core_hold_get(m, &x->org_id, &v->hold);
-    struct core_charge ch = {.tokens = CORE_TOKENS_AS_RESERVED};
+    struct core_charge ch = {.tokens = CORE_TOKENS_AS_RESERVED, .basis = PROTO_BASIS_BY_HAND};
     x->reason = v->reason;
     if (!h) {
         core_answer(x, core_closed_get(m, &x->org_id, &v->hold) ? PROTO_HOLD_CLOSED

@@ -59,31 +59,78 @@ static inline const struct core_price *core_option_of(struct core_machine *m,
     return row != 0 ? core_price_get(m, h->price_version, row) : NULL;
 }
 
-/* Computes the cost of `what` into *cost, and returns false on overflow. Hold h must refer to a row
- * of the catalogue. Sets *by_option to true if the row for what->option was used instead of the
- * model's own row. */
-static inline bool core_units_cost(struct core_machine *m, const struct core_hold *h,
-                                   const struct core_priced *what, int64_t *cost, bool *by_option)
+/* Describes a group of a batch's lines. factor_ppm is that of the batch. The result points into g. */
+static inline struct core_priced core_priced_group(struct core_machine *m,
+                                                   const struct core_hold *h, uint32_t factor_ppm,
+                                                   const struct proto_batch_group *g)
 {
     const struct core_price *price = core_price_get(m, h->price_version, h->price_row);
-    struct proto_units units = {{0}};
+    if (g->factor_ppm != 0 && !(price && core_option_of(m, h, price, g->option)))
+        factor_ppm = g->factor_ppm;
+    return (struct core_priced){.units = g->units.e,
+                                .n = g->units.n,
+                                .class = PROTO_CLASS_batch,
+                                .factor_ppm = factor_ppm,
+                                .option = g->option,
+                                .input = g->input};
+}
+
+static inline struct core_priced core_priced_settle(const struct proto_settle *c)
+{
+    return (struct core_priced){.units = c->units.e,
+                                .n = c->units.n,
+                                .class = c->class,
+                                .factor_ppm = c->factor_ppm,
+                                .option = c->option,
+                                .input = -1};
+}
+
+/* The prices that apply to some usage. */
+struct core_prices {
+    const struct core_price *row;     /* NULL: the machine has failed. */
+    const struct proto_point *points; /* Those of the row, multiplied by the factor. */
     struct proto_point scaled[PROTO_MAX_point];
-    if (!price) {
+};
+
+/* Finds the prices for `what`, and returns false on overflow. Hold h must refer to a row of the
+ * catalogue. Sets *by_option to true if the row for what->option is used instead of the model's own
+ * row. */
+static inline bool core_prices_of(struct core_machine *m, const struct core_hold *h,
+                                  const struct core_priced *what, struct core_prices *out,
+                                  bool *by_option)
+{
+    out->row = core_price_get(m, h->price_version, h->price_row);
+    if (!out->row) {
         core_fail(m, -EIO, "a hold's price is missing: the state is damaged");
         return true;
     }
+    const struct core_price *option = core_option_of(m, h, out->row, what->option);
+    if (option) {
+        *by_option = true;
+        out->row = option;
+    }
+    out->points = out->row->point;
+    if (what->factor_ppm == 0)
+        return true;
+    out->points = out->scaled;
+    return proto_price_scale(out->row->point, out->row->points, what->factor_ppm, out->scaled) == 0;
+}
+
+/* Computes the cost of `what` into *cost. The rest is as for core_prices_of. */
+static inline bool core_units_cost(struct core_machine *m, const struct core_hold *h,
+                                   const struct core_priced *what, int64_t *cost, bool *by_option)
+{
+    struct core_prices p;
+    if (!core_prices_of(m, h, what, &p, by_option))
+        return false;
+    if (!p.row)
+        return true;
+    struct proto_units units = {{0}};
     for (uint32_t i = 0; i < what->n; i++)
         units.n[what->units[i].unit] = what->units[i].n;
-    const struct core_price *option = core_option_of(m, h, price, what->option);
-    *by_option |= option != NULL;
-    price = option ? option : price;
-    const struct proto_point *points = what->factor_ppm != 0 ? scaled : price->point;
-    if (what->factor_ppm != 0 &&
-        proto_price_scale(price->point, price->points, what->factor_ppm, scaled))
-        return false;
-    return (what->input < 0 ? proto_price_cost(points, price->points, what->class, &units, cost)
-                            : proto_price_cost_at(points, price->points, what->class, &units,
-                                                  what->input, cost)) == 0;
+    if (what->input < 0)
+        return proto_price_cost(p.points, p.row->points, what->class, &units, cost) == 0;
+    return proto_price_cost_at(p.points, p.row->points, what->class, &units, what->input, cost) == 0;
 }
 
 #endif

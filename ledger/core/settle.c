@@ -25,12 +25,8 @@ static enum proto_code settle_check(const struct proto_command *c)
 static enum proto_code charge_units(struct core_machine *m, const struct core_hold *h,
                                     const struct proto_settle *c, struct core_charge *ch)
 {
-    const struct core_priced what = {.units = c->units.e,
-                                     .n = c->units.n,
-                                     .class = c->class,
-                                     .factor_ppm = c->factor_ppm,
-                                     .option = c->option,
-                                     .input = -1};
+    const struct core_priced what = core_priced_settle(c);
+    ch->basis = PROTO_BASIS_UNITS;
     return core_units_cost(m, h, &what, &ch->cost, &ch->by_option) ? PROTO_OK
                                                                    : PROTO_AMOUNT_OVERFLOW;
 }
@@ -62,6 +58,7 @@ static int64_t count_cached(const struct proto_settle *c, int64_t tokens)
 static void charge_held(uint32_t fee_ppm, const struct core_hold *h, struct core_charge *ch)
 {
     core_charge_split(core_hold_granted(h), fee_ppm, &ch->cost, &ch->fee);
+    ch->basis = PROTO_BASIS_HOLD;
 }
 
 static enum proto_code find_charge(struct core_machine *m, const struct core_command *x,
@@ -72,7 +69,8 @@ static enum proto_code find_charge(struct core_machine *m, const struct core_com
     const uint32_t fee_ppm = core_fee_of(m, &x->org_id, org, h);
     const bool direct = h->price_row == CORE_ROW_TOLD;
     const bool told = c->source == PROTO_COST_PROVIDER && (direct || org->allow_provider_cost);
-    *ch = (struct core_charge){.cost = c->cost, .tokens = count_tokens(c)};
+    *ch = (struct core_charge){
+        .cost = c->cost, .tokens = count_tokens(c), .basis = PROTO_BASIS_REPORTED};
     if (h->rates != 0)
         ch->cached = count_cached(c, ch->tokens);
     if (c->source == PROTO_COST_ESTIMATE || c->source == PROTO_COST_HOLD)

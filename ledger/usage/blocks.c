@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/blocks.h"
 
+#include "ledger/usage/requests.h"
+
 #include <sys/param.h>
 
 enum { ROW_BYTES = 128 /* of a row and its index, about */ };
@@ -76,12 +78,12 @@ void usage_blocks_add(struct usage_blocks *b, const struct usage_fact *f)
         write_block(b, k);
 }
 
-static void trim(struct usage_blocks *b)
+static void trim(struct usage_blocks *b, int64_t keep_bytes)
 {
     int64_t last = 0;
     sqlite3_stmt *rows =
         USAGE_SQL(b->db, "SELECT block, length(facts) FROM blocks ORDER BY block", {0});
-    while (b->bytes > b->keep_bytes && usage_db_row(b->db, rows)) {
+    while (b->bytes > keep_bytes && usage_db_row(b->db, rows)) {
         last = sqlite3_column_int64(rows, 0);
         b->bytes -= sqlite3_column_int64(rows, 1) + ROW_BYTES;
     }
@@ -101,8 +103,14 @@ void usage_blocks_write(struct usage_blocks *b)
     for (uint32_t i = 0; i < b->waiting.n; i++)
         write_block(b, usage_table_value(&b->waiting, i));
     forget_waiting(b);
-    if (b->bytes > b->keep_bytes)
-        trim(b);
+    /* The index counts, too. It shrinks in large steps, so it may take at most half of the room. */
+    const int64_t half = b->keep_bytes / 2;
+    if (b->bytes <= half)
+        return;
+    const int64_t index_bytes = usage_requests_trim(b->db);
+    const int64_t keep_bytes = b->keep_bytes - MIN(index_bytes, half);
+    if (b->bytes > keep_bytes)
+        trim(b, keep_bytes);
 }
 
 /* ---- reading ---- */

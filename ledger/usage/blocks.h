@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Single facts. A row of SQLite for each would cost more than the ledger spends on the whole call.
  * So a row is a compressed block of facts of one org, in the order of their ids. The oldest blocks
- * are deleted when all of them have more than `keep_bytes`.
+ * are deleted when all of them, with their index (requests.h), have more than `keep_bytes`.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_BLOCKS_H
 #define HOLDFAST_LEDGER_USAGE_BLOCKS_H

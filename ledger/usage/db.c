@@ -35,6 +35,10 @@ static const char schema[] =
     "CREATE TABLE IF NOT EXISTS spreads (last_id INTEGER PRIMARY KEY, least, most);"
     /* search.c; earlier releases ignore it */
     "CREATE TABLE IF NOT EXISTS late (org, hold, id, PRIMARY KEY (org, hold, id)) WITHOUT ROWID;"
+    /* requests.c; earlier releases ignore them */
+    "CREATE TABLE IF NOT EXISTS new_requests (entries);"
+    "CREATE TABLE IF NOT EXISTS runs (run INTEGER PRIMARY KEY, first_id, last_id);"
+    "CREATE TABLE IF NOT EXISTS requests (bucket INTEGER PRIMARY KEY, entries);"
     /* provisional.c; earlier releases ignore it */
     "CREATE TABLE IF NOT EXISTS provisional (id INTEGER PRIMARY KEY, org, hold, share, price,"
     "  provider, served, paid, fee, call);"

@@ -12,7 +12,7 @@
 
 #include <sqlite3.h>
 
-enum { USAGE_STATEMENTS_MAX = 80 };
+enum { USAGE_STATEMENTS_MAX = 96 };
 
 struct usage_db {
     sqlite3 *sqlite;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/fact.h"
+#include "ledger/core/bill.h"
 #include "proto/message/release_reason.h"
 #include "proto/models/routing_suffix.h"
 
@@ -76,6 +77,62 @@ static struct proto_str tries_at(const struct usage_fact *f, const uint8_t *p)
     if (left < TRIES_HEAD || p[0] != TRIES_MARK || left < TRIES_HEAD + p[1])
         return none;
     return name_at(p + 1);
+}
+
+/* The last notes of a call that has ended. */
+struct last_notes {
+    struct proto_str bill; /* encoded */
+    uint64_t request;
+};
+
+/* If all names are very long, these notes have no room. */
+static uint8_t *put_last_notes(const struct usage_fact *f, uint8_t *p, struct last_notes notes)
+{
+    const size_t room = USAGE_FACT_MAX - 2 * sizeof(int64_t) - (size_t)(p - (const uint8_t *)f);
+    struct proto_writer w = proto_writer_over(p, room);
+    if (notes.bill.n == 0 && notes.request == 0)
+        return p;
+    proto_put_bin(&w, notes.bill.p, notes.bill.n);
+    if (notes.request != 0)
+        proto_put_uint(&w, notes.request);
+    return w.full ? p : p + w.n;
+}
+
+/* Returns where the notes go on behind the place and the tries. It may be beyond their end. */
+static const uint8_t *behind_tries(const struct usage_fact *f)
+{
+    const uint8_t *note = skip_names(f->names, USAGE_NAMES + 1) + (f->event != PROTO_EVENT_OPENED);
+    const struct proto_str tries = tries_at(f, note);
+    return tries.n > 0 ? note + TRIES_HEAD + tries.n : note;
+}
+
+static struct last_notes last_notes_of(const struct usage_fact *f)
+{
+    struct last_notes notes = {.bill = none};
+    const uint8_t *note = behind_tries(f);
+    if (f->event == PROTO_EVENT_REFUSED || f->event >= PROTO_EVENT_ADJUSTED || note >= end_of(f))
+        return notes;
+    struct proto_reader r = proto_reader_over(note, (size_t)(end_of(f) - note));
+    struct proto_reader behind = r;
+    struct proto_provisional_row skipped;
+    if (proto_provisional_row_get(&behind, &skipped))
+        r = behind;
+    if (!proto_get_bin(&r, &notes.bill, PROTO_BILL_BYTES))
+        return (struct last_notes){.bill = none};
+    if (!proto_get_uint(&r, &notes.request, UINT64_MAX))
+        notes.request = 0;
+    return notes;
+}
+
+/* A bill is stored with only the difference between each count and what the fact's own figures let
+ * expect. That is mostly 0, so the bills of one model are equal, and compress to nearly nothing. */
+static uint64_t expected_units(const struct usage_fact *f, unsigned unit)
+{
+    if (unit == PROTO_UNIT_input)
+        return (uint64_t)f->input - f->cached;
+    if (unit == PROTO_UNIT_cache_read)
+        return f->cached;
+    return unit == PROTO_UNIT_output ? f->output : 0;
 }
 
 /* After finish. */
@@ -164,6 +221,18 @@ static uint8_t *put_units(const struct usage_fact *f, uint8_t *p, const struct c
     return put_provisional(f, p, &row);
 }
 
+static struct proto_str encode_bill(const struct usage_fact *f, const struct core_call *call,
+                                    char room[PROTO_BILL_BYTES])
+{
+    struct proto_writer w = proto_writer_over(room, PROTO_BILL_BYTES);
+    struct proto_bill bill;
+    core_bill_of(call->payment, &bill);
+    for (struct proto_bill_line *l = bill.lines.e; l < bill.lines.e + bill.lines.n; l++)
+        l->n = (int64_t)((uint64_t)l->n - expected_units(f, l->unit));
+    proto_bill_put(&w, &bill);
+    return w.full ? none : (struct proto_str){room, (uint32_t)w.n};
+}
+
 /* A call that is opened or refused. */
 static void make_beginning(struct usage_fact *f, const struct core_call *call)
 {
@@ -196,6 +265,8 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
 {
     const unsigned kind = call->command ? call->command->head.kind : 0;
     struct proto_str provider = none, reason = none, tries = none;
+    struct last_notes last = {.bill = none};
+    char bill[PROTO_BILL_BYTES];
     unsigned failure = PROTO_FAILURE_NONE;
     if (kind == PROTO_CMD_settle) {
         const struct proto_settle *s = &call->command->body.settle;
@@ -205,6 +276,7 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
         provider = s->provider;
         failure = s->failure;
         tries = s->tries;
+        last.request = s->request;
         count_tokens(f, s->units.e, s->units.n);
     } else if (kind == PROTO_CMD_batch_settle) {
         const struct proto_batch_settle *s = &call->command->body.batch_settle;
@@ -221,6 +293,7 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
         provider = r->provider;
         failure = r->failure;
         tries = r->tries;
+        last.request = r->request;
         if ((r->reason & ~PROTO_RELEASE_UNSENT) == PROTO_RELEASE_COUNT)
             reason = proto_str_of(PROTO_RELEASE_COUNT_NAME);
     }
@@ -237,7 +310,9 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
     p = put_tries(f, p, tries);
     if (kind == PROTO_CMD_settle && call->command->body.settle.factor_ppm != 0)
         p = put_units(f, p, call);
-    finish(f, p);
+    if (call->payment && f->event != PROTO_EVENT_RELEASED)
+        last.bill = encode_bill(f, call, bill);
+    finish(f, put_last_notes(f, p, last));
 }
 
 /* It has no call from which it could take its names. */
@@ -311,7 +386,8 @@ void usage_fact_join(struct usage_fact *to, const struct usage_fact *end,
     p = put_name(put_name(p, name_at(provider)), usage_fact_reason(end));
     const uint8_t *note = skip_names(own, 2);
     *p = note < end_of(end) ? *note : 0;
-    finish(to, put_tries(to, p + 1, tries_at(end, note + 1)));
+    p = put_tries(to, p + 1, tries_at(end, note + 1));
+    finish(to, put_last_notes(to, p, (struct last_notes){.bill = last_notes_of(end).bill}));
     put_days(to, usage_fact_days(end));
 }
 
@@ -368,14 +444,29 @@ struct proto_str usage_fact_tries(const struct usage_fact *f)
 
 bool usage_fact_provisional(const struct usage_fact *f, struct proto_provisional_row *row)
 {
-    const uint8_t *note = skip_names(f->names, USAGE_NAMES + 1) + (f->event != PROTO_EVENT_OPENED);
-    const struct proto_str tries = tries_at(f, note);
-    if (tries.n > 0)
-        note += TRIES_HEAD + tries.n;
+    const uint8_t *note = behind_tries(f);
     if (note >= end_of(f))
         return false;
     struct proto_reader r = proto_reader_over(note, (size_t)(end_of(f) - note));
     return proto_provisional_row_get(&r, row);
+}
+
+bool usage_fact_bill(const struct usage_fact *f, struct proto_bill *bill)
+{
+    const struct proto_str encoded = last_notes_of(f).bill;
+    if (encoded.n == 0)
+        return false;
+    struct proto_reader r = proto_reader_over(encoded.p, encoded.n);
+    if (!proto_bill_get(&r, bill))
+        return false;
+    for (struct proto_bill_line *l = bill->lines.e; l < bill->lines.e + bill->lines.n; l++)
+        l->n = (int64_t)((uint64_t)l->n + expected_units(f, l->unit));
+    return true;
+}
+
+uint64_t usage_fact_request(const struct usage_fact *f)
+{
+    return last_notes_of(f).request;
 }
 
 bool usage_fact_ended(const struct usage_fact *rebate, struct usage_ended *ended)

@@ -8,6 +8,7 @@
  * Behind the reason a fact may have a note: a refusal its encoded cause, and the end of a call one
  * byte for its receipt. Earlier releases write zeros there, and read nothing. So it is no new format.
  * Provisional prices have notes, too (provisional.h). Those of a call are lost in the join.
+ * The last notes of an end are its bill, and the hash of its request ID. The join keeps the bill.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_FACT_H
 #define HOLDFAST_LEDGER_USAGE_FACT_H
@@ -15,6 +16,7 @@
 #include "ledger/core/core.h"
 #include "ledger/usage/days.h"
 #include "proto/base/buf.h"
+#include "proto/message/bill.h"
 #include "proto/message/provisional.h"
 
 enum {
@@ -81,6 +83,10 @@ struct proto_str usage_fact_tries(const struct usage_fact *f);
 /* Reads the note of a call that is opened at a provisional price, or of an end that has a factor. The
  * first has `price` and `like`, the second what the settle says. False: there is none. Makes views. */
 bool usage_fact_provisional(const struct usage_fact *f, struct proto_provisional_row *row);
+/* False: it has none, as all facts of releases before 0.25.0. Makes views. */
+bool usage_fact_bill(const struct usage_fact *f, struct proto_bill *bill);
+/* The hash of the request ID in an end that is not yet joined; 0: it has none. */
+uint64_t usage_fact_request(const struct usage_fact *f);
 /* The provisional calls that a rebate ends. False: it ends none. */
 struct usage_ended {
     uint64_t share, first, last;

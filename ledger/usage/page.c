@@ -126,8 +126,19 @@ struct listing {
     struct usage_ranking *ranking;
 };
 
-static void add_call(struct usage_page *p, const struct usage_fact *f, const struct usage_who *who)
+static struct proto_str bill_of(const struct usage_fact *f, char room[PROTO_BILL_BYTES])
 {
+    struct proto_writer w = proto_writer_over(room, PROTO_BILL_BYTES);
+    struct proto_bill bill;
+    if (usage_fact_bill(f, &bill))
+        proto_bill_put(&w, &bill);
+    return (struct proto_str){room, w.full ? 0 : (uint32_t)w.n};
+}
+
+static void add_call(struct usage_page *p, const struct usage_fact *f, const struct usage_who *who,
+                     bool with_bill)
+{
+    char bill[PROTO_BILL_BYTES];
     uint8_t bytes[USAGE_ROW_MAX];
     struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
 #define X(name) .name = USAGE_NAME(who, name),
@@ -158,6 +169,8 @@ static void add_call(struct usage_page *p, const struct usage_fact *f, const str
 #undef X
     row.cause.n = usage_fact_cause(f, row.cause.e);
     row.tries = usage_fact_tries(f);
+    if (with_bill)
+        row.bill = bill_of(f, bill);
     proto_call_row_put(&w, &row);
     add(p, &w);
 }
@@ -175,7 +188,7 @@ static bool on_fact(void *ctx, const struct usage_fact *f)
     struct listing *l = ctx;
     struct usage_who who;
     if (is_wanted(l, f, &who))
-        add_call(l->page, f, &who);
+        add_call(l->page, f, &who, proto_usage_searches(l->q));
     if (is_full(l->page) || ++l->seen == USAGE_PAGE_FACTS)
         l->page->next = f->id;
     return l->page->next == 0;
@@ -272,7 +285,7 @@ static void read_ranked(struct usage_page *p, struct usage_store *s, struct usag
         for (; given < k->ranking->n && !is_full(p); given++) {
             struct usage_who who;
             usage_who_unpack(&who, usage_fact_who(k->ranking->first[given]));
-            add_call(p, k->ranking->first[given], &who);
+            add_call(p, k->ranking->first[given], &who, false);
         }
         if (given >= k->ranking->n) {
             forget(k);

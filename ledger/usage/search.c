@@ -1,7 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/search.h"
 
+#include "ledger/usage/requests.h"
 #include "ledger/usage/rollup.h"
+#include "proto/message/request_id.h"
+#include "proto/text/printed.h"
+
+#include <stdlib.h>
+
+enum {
+    REQUEST_CALLS = 64, /* If more calls have one request ID, only the latest are found. */
+    REQUEST_FACTS = 8 * REQUEST_CALLS,
+};
 
 void usage_search_note_late(struct usage_db *db, const struct usage_fact *f)
 {
@@ -26,6 +36,7 @@ struct search {
     uint64_t next;
     uint32_t left; /* facts that may still be read */
     bool only_one; /* the walk ends at the first fact that is found */
+    bool by_id;    /* the fact `last_id` is wanted, whatever it holds */
     bool full;     /* on_fact wants no more */
 };
 
@@ -49,13 +60,20 @@ static bool is_at(const struct usage_fact *f, const struct proto_usage_query *q)
     return has_receipt && (place == 0 || place == q->place);
 }
 
+static bool is_wanted(const struct search *s, const struct usage_fact *f)
+{
+    const struct proto_usage_query *q = &s->q->usage;
+    if (s->by_id)
+        return f->id == s->last_id;
+    if (proto_uuid_none(&q->call))
+        return f->id == q->row || is_at(f, q);
+    return has_id(f, &q->call);
+}
+
 static bool on_candidate(void *ctx, const struct usage_fact *f)
 {
     struct search *s = ctx;
-    const struct proto_usage_query *q = &s->q->usage;
-    const bool found =
-        f->id <= s->last_id &&
-        (proto_uuid_none(&q->call) ? f->id == q->row || is_at(f, q) : has_id(f, &q->call));
+    const bool found = f->id <= s->last_id && is_wanted(s, f);
     if (found) {
         s->told = f->id;
         s->full = !s->on_fact(s->ctx, f);
@@ -83,10 +101,9 @@ static void read_facts(struct search *s, uint64_t first_id, uint64_t last_id,
 }
 
 /* 0: there is no further one. */
-static uint64_t next_late(const struct search *s, uint64_t after)
+static uint64_t next_late(const struct search *s, const struct proto_uuid *id, uint64_t after)
 {
     struct usage_db *db = s->blocks->db;
-    const struct proto_uuid *id = &s->q->usage.call;
     return (uint64_t)usage_db_number(
         db,
         USAGE_SQL(db, "SELECT min(id) FROM late WHERE org = ? AND hold = ? AND id > ?",
@@ -103,7 +120,7 @@ static void find_by_id(struct search *s, struct proto_span period)
     s->only_one = true;
     read_facts(s, 1, INT64_MAX,
                (struct proto_span){made_us - CORE_ID_AHEAD_MAX_US, made_us + USAGE_NEAR_US});
-    for (uint64_t id = s->told; (id = next_late(s, id)) != 0;)
+    for (uint64_t id = s->told; (id = next_late(s, &s->q->usage.call, id)) != 0;)
         read_facts(s, id, id, period);
 }
 
@@ -116,15 +133,72 @@ static void find_by_place(struct search *s, struct proto_span period)
         read_facts(s, q->index << USAGE_ID_BITS, ((q->index + 1) << USAGE_ID_BITS) - 1, period);
 }
 
+struct hold_of {
+    uint64_t id;
+    struct proto_uuid hold;
+};
+
+static bool take_hold(void *ctx, const struct usage_fact *f)
+{
+    struct hold_of *wanted = ctx;
+    if (f->id == wanted->id)
+        wanted->hold = f->hold;
+    return false;
+}
+
+/* Returns none if the fact is deleted. */
+static struct proto_uuid hold_of(const struct search *s, uint64_t id)
+{
+    struct hold_of wanted = {.id = id};
+    const struct usage_walk walk = {.org = &s->q->head.org,
+                                    .after = id - 1,
+                                    .until_us = USAGE_NEVER_US,
+                                    .ctx = &wanted,
+                                    .on_fact = take_hold};
+    usage_blocks_walk(s->blocks, &walk);
+    return wanted.hold;
+}
+
+static int by_number(const void *first, const void *second)
+{
+    const uint64_t *a = first, *b = second;
+    return (*a > *b) - (*a < *b);
+}
+
+/* The index has the end of each call. Its other facts, such as an adjustment, are in `late`. */
+static void find_by_request(struct search *s, uint64_t hash, struct proto_span period)
+{
+    uint64_t ids[REQUEST_FACTS];
+    const uint32_t calls =
+        usage_requests_find(s->blocks->db, &s->q->head.org, hash, ids, REQUEST_CALLS);
+    uint32_t n = calls;
+    for (uint32_t i = 0; i < calls; i++) {
+        const struct proto_uuid hold = hold_of(s, ids[i]);
+        for (uint64_t id = 0; n < REQUEST_FACTS && (id = next_late(s, &hold, id)) != 0;)
+            ids[n++] = id;
+    }
+    qsort(ids, n, sizeof *ids, by_number);
+    s->by_id = true;
+    for (uint32_t i = 0; i < n; i++)
+        read_facts(s, ids[i], ids[i], period);
+}
+
 uint64_t usage_search(struct usage_blocks *b, const struct proto_query *q, uint32_t most,
                       bool (*on_fact)(void *ctx, const struct usage_fact *f), void *ctx)
 {
     const struct proto_span period = {q->usage.since_us, q->usage.until_us};
     struct search s = {
         .blocks = b, .q = q, .on_fact = on_fact, .ctx = ctx, .told = q->head.after, .left = most};
-    if (proto_uuid_none(&q->usage.call))
+    if (q->usage.request != 0) {
+        find_by_request(&s, q->usage.request, period);
+    } else if (proto_uuid_none(&q->usage.call)) {
         find_by_place(&s, period);
-    else
+    } else {
+        /* A provider's ID can look like a hold's. And a stream can get another hold after its
+         * client has got the ID of the first one. */
+        const struct proto_printed id = proto_uuid_string(&q->usage.call);
         find_by_id(&s, period);
+        find_by_request(&s, proto_request_hash(proto_str_of(id.text)), period);
+    }
     return s.next;
 }

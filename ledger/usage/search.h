@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Finds one call in the usage store, the database behind usage reports. The store keeps a *fact*
- * for each event of a call, such as its end, and packs many facts into one *block*. There is no
- * index of all calls, because that would cost a database row for each call. A search works in one
- * of two ways:
+ * for each event of a call, such as its end, and packs many facts into one *block*. A database
+ * row for each call would cost too much, so a search works in one of three ways:
+ *  - By request ID: requests.h has a compact index of their hashes.
  *  - By log position: a fact's id contains the index of the log entry that caused it, so the search
  *    finds the right block at once.
  *  - By call id: that id begins with the call's start time. Nearly all calls end within

@@ -133,6 +133,7 @@ static void take_fact(struct usage_store *s, const struct usage_fact *f)
         earlier = proto_uuid_none(&f->hold) ? NULL : find_settled(s, f); /* a rebate has none */
     } else if (f->event != PROTO_EVENT_REFUSED) {
         earlier = take_opened(s, f, room.bytes);
+        usage_requests_note(&s->requests, &s->db, f);
     }
     if (earlier) {
         usage_fact_join(&joined.fact, f, earlier);
@@ -202,6 +203,7 @@ bool usage_store_commit(struct usage_store *s)
 {
     write_opened(s);
     usage_rollup_write(&s->rollup);
+    usage_requests_write(&s->requests, &s->db);
     usage_blocks_write(&s->blocks);
     if (usage_rollup_tidy(&s->rollup, s->at.time_us)) {
         USAGE_RUN(&s->db, "DELETE FROM opened WHERE time < ?",
@@ -309,6 +311,7 @@ void usage_store_free(struct usage_store *s)
         return;
     base_buf_close(&s->opened);
     base_buf_close(&s->places);
+    usage_requests_close(&s->requests);
     usage_blocks_close(&s->blocks);
     usage_rollup_close(&s->rollup);
     usage_db_close(&s->db);

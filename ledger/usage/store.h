@@ -11,6 +11,7 @@
 #define HOLDFAST_LEDGER_USAGE_STORE_H
 
 #include "ledger/usage/blocks.h"
+#include "ledger/usage/requests.h"
 #include "ledger/usage/rollup.h"
 
 enum { USAGE_BATCH_BYTES = 16 << 20 }; /* callers commit when they have given so many facts */
@@ -31,6 +32,7 @@ struct usage_store {
     struct usage_db db;
     struct usage_rollup rollup;
     struct usage_blocks blocks;
+    struct usage_requests requests;
     struct usage_mark at;
     uint64_t gaps;
     uint64_t gaps_end;              /* the last entry that is missing; 0: none */

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The table of admin operations: a file for each noun, and what reads requests and writes answers.
-add_library(holdfast_admin STATIC account.c alert.c attention.c audit.c batch.c billing.c binding.c
-    budget.c budget_put.c budget_rules.c budget_state.c call_id.c channel.c child.c customer.c export.c file_name.c
+add_library(holdfast_admin STATIC account.c alert.c attention.c audit.c batch.c bill.c billing.c
+    binding.c budget.c budget_put.c budget_rules.c budget_state.c call_id.c channel.c child.c customer.c export.c file_name.c
     guardrail.c guardrail_faults.c head.c health.c hold.c hold_end_all.c invite.c json.c key.c
     limit.c lines.c
     litellm.c lookup.c member.c money.c names.c notice.c openapi.c openapi_providers.c org.c

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/call_id.h"
 
+#include "proto/message/request_id.h"
 #include "proto/text/plain.h"
 
 #include <stdlib.h>
@@ -8,6 +9,7 @@
 #define DIGITS "0123456789"
 #define HEX DIGITS "abcdef"
 #define WORD HEX "ghijklmnopqrstuvwxyz_-"
+#define AROUND_ID " \\\"'`,;()[]{}<>"
 
 enum {
     DIGITS_MAX = 18,  /* of a number; it then fits 63 bits */
@@ -108,6 +110,45 @@ static bool find_number(const char *text, struct proto_usage_query *q)
     return q->row > 0;
 }
 
+/* A full stop after the ID ends a sentence. */
+static bool take_request(const char *p, struct proto_usage_query *q)
+{
+    size_t n = strcspn(p, AROUND_ID);
+    if (n > 0 && p[n - 1] == '.')
+        n--;
+    q->request = proto_request_hash((struct proto_str){p, (uint32_t)n});
+    return n > 0;
+}
+
+/* A provider's request ID inside a longer text follows its name, or begins as those of OpenAI and
+ * Anthropic do. */
+static bool find_request(const char *text, struct proto_usage_query *q)
+{
+    static const char *const names[] = {"request-id", "request_id", "requestid", "request id"};
+    for (const char *p = text; (p = strstr(p, "req_")) != NULL; p++)
+        if (begins_word(text, p))
+            return take_request(p, q);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        const char *p = strstr(text, names[i]);
+        if (!p)
+            continue;
+        p += strlen(names[i]);
+        const size_t between = strspn(p, AROUND_ID ":=");
+        if (between > 0)
+            return take_request(p + between, q);
+    }
+    return false;
+}
+
+/* Providers choose the form of their IDs, so any single word may be one. */
+static bool find_word(const char *text, struct proto_usage_query *q)
+{
+    const char *first = text + strspn(text, AROUND_ID);
+    const char *end = first + strcspn(first, AROUND_ID);
+    q->index = q->row = 0;
+    return end[strspn(end, AROUND_ID ".")] == '\0' && take_request(first, q);
+}
+
 bool admin_call_id_parse(struct proto_str text, struct proto_usage_query *q)
 {
     char plain[ADMIN_CALL_ID_MAX + 1], joined[ADMIN_CALL_ID_MAX + 1];
@@ -116,5 +157,6 @@ bool admin_call_id_parse(struct proto_str text, struct proto_usage_query *q)
     make_plain(text, true, plain);
     make_plain(text, false, joined);
     return find_uuid(plain, q) || find_uuid(joined, q) || find_index(plain, q) ||
-           find_receipt(plain, q) || find_receipt(joined, q) || find_number(plain, q);
+           find_request(plain, q) || find_receipt(plain, q) || find_receipt(joined, q) ||
+           find_number(plain, q) || find_word(plain, q);
 }

@@ -14,8 +14,10 @@ enum { ADMIN_CALL_ID_MAX = 4096 };
  * order:
  *   1. a UUIDv7;
  *   2. the word "ledger_index", followed by a position in the ledger's log;
- *   3. a call's receipt, such as "4711:2:HASH";
- *   4. a number at the end of the text.
+ *   3. a provider's request ID that begins with "req_", or follows a name such as "request-id";
+ *   4. a call's receipt, such as "4711:2:HASH";
+ *   5. a number at the end of the text;
+ *   6. any single word, as a provider's request ID.
  * Returns false if the text has none of these forms, or is too long. */
 bool admin_call_id_parse(struct proto_str text, struct proto_usage_query *q);
 

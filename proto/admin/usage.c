@@ -115,9 +115,7 @@ const struct admin_noun admin_usage = {"usage", NULL, usage};
         ADMIN(query_head, "after", after, NUMBER, "continue after the row with this ID")
 static const struct admin_field fact_fields[] = {CALL_FILTERS, {0}};
 static const struct admin_field call_fields[] = {
-    ADMIN_ASIDE("call", TEXT,
-                "only the call with this hold or receipt, or the refusal with this request ID or "
-                "ledger_index"),
+    ADMIN_ASIDE("call", TEXT, "only the call with this request ID, hold, receipt or ledger_index"),
     ASK("order", order, NAMED, "only the 256 costliest or cheapest calls, in that order",
         .words = "costliest|cheapest", .name_of = proto_call_order_name),
     CALL_FILTERS,
@@ -129,9 +127,8 @@ static bool calls_complete(struct admin_reader *r, void *query)
     yyjson_mut_val *id = admin_member(r, "call");
     if (id && !admin_call_id_parse(admin_text(id), q))
         return admin_refuse(r, "call",
-                            ": expected a call's x-holdfast-hold or x-holdfast-receipt, or the "
-                            "request id or ledger_index of a refusal, in at most %d bytes. A "
-                            "provider's ids, such as req_... or chatcmpl-..., are not kept",
+                            ": expected a call's request ID, x-holdfast-hold, x-holdfast-receipt "
+                            "or ledger_index, in at most %d bytes",
                             ADMIN_CALL_ID_MAX);
     q->partial |= id != NULL; /* a gap at another time must not hide the call */
     return admin_period_complete(r, query);
@@ -182,8 +179,8 @@ static const struct admin_operation calls[] = {
      .complete = calls_complete,
      .row = call_row,
      .rows = "calls",
-     .notes =
-         "Use --call to see which budget, limit or rule refused a call, and the amounts involved.",
+     .notes = "Use --call to see each unit of a call times its price, or which budget, limit or "
+              "rule refused it.",
      .example = "--failed --limit 20"},
     {0}};
 const struct admin_noun admin_calls = {"calls", NULL, calls};

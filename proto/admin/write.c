@@ -3,6 +3,7 @@
  */
 #include "proto/admin/nouns.h"
 
+#include "proto/admin/bill.h"
 #include "proto/admin/budget_state.h"
 #include "proto/admin/price.h"
 #include "proto/admin/time/org_zone.h"
@@ -269,6 +270,8 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
     }
     if (op->query == PROTO_QUERY_calls)
         explain_call(doc, to, &row->calls);
+    if (op->query == PROTO_QUERY_calls && proto_usage_searches(&q->usage))
+        admin_bill_write(doc, to, &row->calls);
     if (op->query == PROTO_QUERY_audit)
         name_person(doc, to, &row->audit);
     if (opened)

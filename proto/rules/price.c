@@ -63,30 +63,43 @@ const char *proto_price_valid(const struct proto_price *p)
     return NULL;
 }
 
-/* As proto_price_of, but without fallbacks; -1: none. Points are sorted, so the last one that
- * applies has the highest `above`. */
-static int64_t find(const struct proto_point *points, uint32_t n, unsigned class, unsigned unit,
-                    int64_t total_input)
+/* As proto_price_point, but without fallbacks. Points are sorted, so the last one that applies has
+ * the highest `above`. */
+static const struct proto_point *find(const struct proto_point *points, uint32_t n, unsigned class,
+                                      unsigned unit, int64_t total_input)
 {
-    int64_t price = -1;
-    for (uint32_t i = 0; i < n; i++)
-        if (points[i].class == class && points[i].unit == unit &&
-            (points[i].above == 0 || total_input > (int64_t)points[i].above))
-            price = points[i].price;
-    return price;
+    const struct proto_point *found = NULL;
+    for (const struct proto_point *p = points; p < points + n; p++)
+        if (p->class == class && p->unit == unit &&
+            (p->above == 0 || total_input > (int64_t)p->above))
+            found = p;
+    return found;
+}
+
+static inline const struct proto_point *point_of(const struct proto_point *points, uint32_t n,
+                                                 unsigned class, unsigned unit, int64_t total_input)
+{
+    for (;;) {
+        const struct proto_point *point = find(points, n, class, unit, total_input);
+        if (!point && class != PROTO_CLASS_standard)
+            point = find(points, n, PROTO_CLASS_standard, unit, total_input);
+        if (point || units_table[unit].fallback == unit)
+            return point;
+        unit = units_table[unit].fallback;
+    }
+}
+
+const struct proto_point *proto_price_point(const struct proto_point *points, uint32_t n,
+                                            unsigned class, unsigned unit, int64_t total_input)
+{
+    return point_of(points, n, class, unit, total_input);
 }
 
 int64_t proto_price_of(const struct proto_point *points, uint32_t n, unsigned class, unsigned unit,
                        int64_t total_input)
 {
-    for (;;) {
-        int64_t price = find(points, n, class, unit, total_input);
-        if (price < 0 && class != PROTO_CLASS_standard)
-            price = find(points, n, PROTO_CLASS_standard, unit, total_input);
-        if (price >= 0 || units_table[unit].fallback == unit)
-            return price;
-        unit = units_table[unit].fallback;
-    }
+    const struct proto_point *point = point_of(points, n, class, unit, total_input);
+    return point ? point->price : -1;
 }
 
 static int round_up(unsigned __int128 sum, int64_t divisor, int64_t *out)
@@ -96,6 +109,14 @@ static int round_up(unsigned __int128 sum, int64_t divisor, int64_t *out)
         return -ERANGE;
     *out = (int64_t)sum;
     return 0;
+}
+
+int proto_price_add(struct proto_price_sum *sum, int64_t n, int64_t price, int64_t *cost_nanos)
+{
+    if (n < 0 || price < 0)
+        return -ERANGE;
+    sum->exact += (unsigned __int128)n * (unsigned __int128)price;
+    return round_up(sum->exact, GIGA, cost_nanos);
 }
 
 int proto_price_cost(const struct proto_point *points, uint32_t n_points, unsigned class,

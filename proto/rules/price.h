@@ -73,6 +73,17 @@ __attribute__((warn_unused_result)) int proto_price_bound(const struct proto_poi
 /* The price of a unit in a call with `total_input` input units. Negative: there is none. */
 int64_t proto_price_of(const struct proto_point *points, uint32_t n_points, unsigned class,
                        unsigned unit, int64_t total_input);
+/* The point that has this price. NULL: there is none. */
+const struct proto_point *proto_price_point(const struct proto_point *points, uint32_t n_points,
+                                            unsigned class, unsigned unit, int64_t total_input);
+
+/* Adds n units to a sum, which begins at zero, and gives the cost of all that were added so far. It
+ * is rounded as by proto_price_cost. 0 or -ERANGE. */
+struct proto_price_sum {
+    __extension__ unsigned __int128 exact;
+};
+__attribute__((warn_unused_result)) int proto_price_add(struct proto_price_sum *sum, int64_t n,
+                                                        int64_t price, int64_t *cost_nanos);
 
 const char *proto_unit_name(unsigned unit); /* "?" for an unknown number */
 bool proto_unit_is_input(unsigned unit);

@@ -60,8 +60,11 @@ test('F40_ids_work_as_people_paste_them_and_tell_nothing_of_other_orgs', async (
     for (const pasted of [String(refused.body), String(JSON.parse(refused.body).error.ledger_index)]) {
         assert.equal((await rowOf(pasted)).hold, refused.headers['x-request-id']);
     }
-    for (const wrong of ['req_8f2a11', 'chatcmpl-123', crypto.randomUUID(), '0', '9'.repeat(30), ' ']) {
-        assert.match((await acme.tryCtl('calls', '--call', wrong)).json.error.message, /--call: expected a call's x-holdfast-hold.*are not kept/, wrong);
+    for (const unknown of ['req_8f2a11', 'chatcmpl-123', crypto.randomUUID(), '0', '9'.repeat(30)]) {
+        assert.match((await search(unknown)).notice, /has no call with this id.*such as chatcmpl-/s, unknown);
+    }
+    for (const wrong of ['the call of this morning', ' ']) {
+        assert.match((await acme.tryCtl('calls', '--call', wrong)).json.error.message, /--call: expected a call's request ID/, wrong);
     }
     const never = await search((await cluster.ctl('uuid')).uuid, poor);
     assert.match(never.notice, /has no call with this id/);

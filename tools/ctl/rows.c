@@ -109,6 +109,8 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
 
 /* ---- reports ---- */
 
+enum { COST_LINE_MAX = 256 };
+
 /* Above the table of a search: what its columns leave out. */
 static void tell_why(struct ctl *c, yyjson_mut_val *rows)
 {
@@ -124,15 +126,50 @@ static void tell_why(struct ctl *c, yyjson_mut_val *rows)
         yyjson_mut_obj_add_val(c->doc, c->out, "why", lines);
 }
 
+static void add_cost_line(struct ctl *c, yyjson_mut_val *lines, struct proto_str text,
+                          yyjson_mut_val *amount)
+{
+    char line[COST_LINE_MAX];
+    const char *dollars = admin_text(amount).p;
+    const char *sign = "";
+    if (dollars[0] == '-') {
+        sign = "-";
+        dollars++;
+    }
+    (void)snprintf(line, sizeof line, "%.*s = %s$%s", (int)text.n, text.p, sign, dollars);
+    yyjson_mut_arr_add_strcpy(c->doc, lines, line);
+}
+
+/* Above the table of a search: the lines that add up to each row's amount. */
+static void tell_cost(struct ctl *c, yyjson_mut_val *rows)
+{
+    yyjson_mut_val *lines = yyjson_mut_arr(c->doc);
+    JSON_EACH (row, rows) {
+        yyjson_mut_val *bill = yyjson_mut_obj_get(row, "bill");
+        yyjson_mut_val *note = yyjson_mut_obj_get(bill, "note");
+        if (!bill)
+            continue;
+        JSON_EACH (line, yyjson_mut_obj_get(bill, "lines"))
+            add_cost_line(c, lines, admin_text_of(line, "text"), yyjson_mut_obj_get(line, "amount"));
+        add_cost_line(c, lines, proto_str_of("in total"), yyjson_mut_obj_get(row, "spent"));
+        if (note)
+            yyjson_mut_arr_append(lines, yyjson_mut_val_mut_copy(c->doc, note));
+    }
+    if (yyjson_mut_arr_size(lines) > 0)
+        yyjson_mut_obj_add_val(c->doc, c->out, "cost", lines);
+}
+
 void ctl_report_for_people(struct ctl *c, const struct admin_operation *op)
 {
     yyjson_mut_val *period = c->json ? NULL : yyjson_mut_obj_remove_key(c->out, "period");
     if (!period)
         return;
-    if (op->query == PROTO_QUERY_calls && yyjson_mut_obj_get(c->request, "call"))
+    if (op->query == PROTO_QUERY_calls && yyjson_mut_obj_get(c->request, "call")) {
         tell_why(c, yyjson_mut_obj_get(c->out, op->rows));
-    else
+        tell_cost(c, yyjson_mut_obj_get(c->out, op->rows));
+    } else {
         yyjson_mut_obj_add_val(c->doc, c->out, "period", yyjson_mut_obj_remove_key(period, "text"));
+    }
     yyjson_mut_obj_add_val(c->doc, c->out, "note", yyjson_mut_obj_remove_key(period, "notice"));
     /* With --url the notice is there already. It stands last in both ways. */
     yyjson_mut_obj_add_val(c->doc, c->out, "notice", yyjson_mut_obj_remove_key(c->out, "notice"));

@@ -17,6 +17,7 @@
 #include "edge/exchange/failover/client_retry.h"
 #include "edge/exchange/reply/form.h"
 #include "edge/exchange/reserve/provisional.h"
+#include "edge/exchange/reply/request_id.h"
 #include "edge/exchange/retry.h"
 #include "edge/exchange/withhold.h"
 #include "proto/http/request.h"
@@ -62,9 +63,8 @@ static void send_head(struct edge_exchange *x, int status)
     exchange_notices(x, exchange_guard_field(x), &notices);
     for (size_t i = 0; i < notices.n; i++)
         headers[n++] = notices.e[i];
-    if (x->reply.request_id[0] != '\0')
-        headers[n++] =
-            (struct http_header){x->request.call.dialect->request_id, x->reply.request_id};
+    headers[n++] = (struct http_header){x->request.call.dialect->request_id,
+                                        exchange_give_request_id(x, hold)};
     char max_output[EXCHANGE_NUMBER_TEXT];
     if (x->state != EX_WAIT) /* The bound of a waiting call is still open. */
         headers[n++] = (struct http_header){names->max_output, exchange_own_bound(x, max_output)};

@@ -12,6 +12,9 @@ enum { EXCHANGE_WORD_BYTES = 40 };
 struct exchange_head {
     bool sent;
     uint64_t written_ms; /* when the client last got bytes */
+    /* The head's request ID (request_id.h) was the provider's with this hash, or this hold's. */
+    uint64_t request;
+    struct proto_uuid hold;
     bool hides_status;   /* x->error would have had a status of its own (late_answer.h), */
     bool may_retry;      /* ... after which a client may repeat the call */
     char type[EXCHANGE_WORD_BYTES], code[EXCHANGE_WORD_BYTES]; /* of a provider's error there */

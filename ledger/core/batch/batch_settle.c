@@ -29,18 +29,10 @@ static enum proto_code settle_check(const struct proto_command *c)
 static bool price_groups(struct core_machine *m, const struct core_hold *h, uint32_t factor_ppm,
                          struct proto_str groups, struct core_charge *ch)
 {
-    const struct core_price *price = core_price_get(m, h->price_version, h->price_row);
     struct proto_reader r = proto_reader_over(groups.p, groups.n);
     struct proto_batch_group g;
     while (r.p != r.end && proto_batch_group_get(&r, &g)) {
-        const bool own_factor =
-            g.factor_ppm != 0 && !(price && core_option_of(m, h, price, g.option));
-        const struct core_priced what = {.units = g.units.e,
-                                         .n = g.units.n,
-                                         .class = PROTO_CLASS_batch,
-                                         .factor_ppm = own_factor ? g.factor_ppm : factor_ppm,
-                                         .option = g.option,
-                                         .input = g.input};
+        const struct core_priced what = core_priced_group(m, h, factor_ppm, &g);
         int64_t cost = 0;
         if (!core_units_cost(m, h, &what, &cost, &ch->by_option) ||
             !proto_add(ch->cost, cost, &ch->cost))
@@ -79,7 +71,7 @@ static bool find_charge(struct core_machine *m, const struct core_command *x,
 static void settle_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_batch_settle *v = &x->c->body.batch_settle;
-    struct core_charge ch = {.tokens = CORE_TOKENS_AS_RESERVED};
+    struct core_charge ch = {.tokens = CORE_TOKENS_AS_RESERVED, .basis = PROTO_BASIS_BATCH};
     struct core_batching y;
     if (!core_batch_live(m, x, &v->hold, &y))
         return;

@@ -16,7 +16,11 @@ bool advice_search(struct admin_advice *a)
                    "this organisation has no call with this id\n"
                    "a call is listed when it has ended, and a refusal within about a second\n"
                    "old calls are deleted, and those of a gap are missing");
-    else if (rows > 1 && proto_uuid_none(&q->call))
+    if (rows == 0 && !more && q->request != 0)
+        advice_say(a, a->out,
+                   "the id in a response's body, such as chatcmpl-..., finds no call: use the "
+                   "header x-request-id, request-id or x-holdfast-hold");
+    if (rows > 1 && proto_uuid_none(&q->call) && q->request == 0)
         advice_say(a, a->out,
                    "several calls have this place in the log. x-holdfast-hold, or the request id "
                    "of a refusal, tells which one it was");

@@ -20,7 +20,8 @@ static const struct view {
     {"budgets", NULL, "id=budget name=label for limit spent state left",
      "resets=reset held forecast", cells_of_budget},
     {"calls facts", NULL, "id time status who model spent",
-     "in=input_tokens out=output_tokens ms=took_ms customer provider", cells_of_call},
+     "in=input_tokens cached=cached_tokens out=output_tokens ms=took_ms customer provider",
+     cells_of_call},
     {"channels", NULL, "id=channel name=label kind to state confirmed", "failure", NULL},
     {"children", NULL, "id=child name=label state budget spent left",
      "key=key_label expires calls refused held set_aside session written_off", NULL},
@@ -51,7 +52,9 @@ static const struct view {
      "public cause stops made_by", NULL},
     {"usage", NULL,
      "time key team member customer user agent session env model provider other spent calls",
-     "errors refused tokens_in=input_tokens tokens_out=output_tokens p50_ms p95_ms", cells_of_sum},
+     "errors refused tokens_in=input_tokens cached=cached_tokens tokens_out=output_tokens "
+     "p50_ms p95_ms",
+     cells_of_sum},
 };
 
 static const char *const endings[] = {"deleted", "revoked"};

@@ -21,9 +21,8 @@ const EVENTS = {
 const SMALL_LAPTOP = matchMedia('(820px <= width < 1340px)');
 const CAUSES_SHOWN = 6;
 const PASTED_MAX = 160; // characters that surely fit into a parameter
-const NO_ID = 'Paste the x-holdfast-hold header or receipt from a response, the request id from an error, or the whole error. Provider '
-    + 'ids, such as req_… or chatcmpl-…, are not stored.';
-const ID = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|ledger_index\D{1,5}\d+|\d+:\d+:[0-9a-f]{64}/i;
+const NO_ID = 'Paste the request id, the x-holdfast-hold header or the receipt from a response, or the whole error.';
+const ID = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|ledger_index\D{1,5}\d+|\d+:\d+:[0-9a-f]{64}|\breq_[\w-]{1,124}/i;
 
 const verdictOf = (call) => (hasFailed(call) ? ['Failed', 'bad'] : EVENTS[call.event]);
 
@@ -43,17 +42,30 @@ function remark(call) {
 const result = (call) => [verdictOf(call)[0], remark(call)].filter(Boolean).join(': ');
 const timeOf = (call) => `${second(call.time)} ${zone()}`;
 
+/** The lines that add up to the charge. Only a call that was searched for has them. @param {import('../../answers.ts').Row<'calls'>} call */
+const billOf = ({ bill }) => bill && [
+    h('ul.bill', bill.lines?.map(({ text, amount_nanos: nanos }) => h('li', h('span', capital(text ?? '')), h('span.amount', exactDollars(nanos))))),
+    bill.note && h('p.note', bill.note),
+];
+
 const factsOf = async (call, me) => [
     ...call.tries?.length > 0 ? [['Attempts', triesList(call)]] : refusalFacts(call, await refusingBudget(call, me)),
     ['Charged', call.event !== 'refused' && exactDollars(call.spent_nanos)],
-    ['Included fee', call.fee_nanos && exactDollars(call.fee_nanos)],
+    ['Calculation', billOf(call)],
+    ['Included fee', !call.bill && call.fee_nanos && exactDollars(call.fee_nanos)],
     ...Object.entries(DIMENSIONS).map(([name, title]) => [title, call[name] && nameOf(call, name)]),
     ['Tokens', call.calls && `${count(call.input_tokens)} in (${count(call.cached_tokens)} cached), ${count(call.output_tokens)} out`],
     ['Duration', call.took_ms && duration(call.took_ms)],
     [call.event === 'refused' ? 'Request id' : 'Hold', call.hold && h('code', call.hold)],
 ];
 
-const details = async (call, me) => tell('Call', timeOf(call), facts(['Result', result(call)], ...await factsOf(call, me)),
+/** The rows of a list have no bill, so the call is read again. */
+async function withBill(call) {
+    const { calls } = call.event === 'refused' ? { calls: [] } : await get('calls', { call: String(call.id) });
+    return { ...call, bill: calls.find(({ id }) => id === call.id)?.bill };
+}
+
+const details = async (call, me) => tell('Call', timeOf(call), facts(['Result', result(call)], ...await factsOf(await withBill(call), me)),
     call.hold && call.spent_nanos > 0 && h('p.note', 'The Holdfast operator can use the hold ID to create a proof of this charge. ', h('a', { href: '#/proof' }, 'Check a proof')));
 
 function idBox() {
