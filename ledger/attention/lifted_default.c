@@ -41,7 +41,7 @@ const struct core_budget *lifted_default(struct core_machine *m, const struct pr
 {
     const bool of_members = b->scope == PROTO_SCOPE_member;
     if (b->deleted || b->may_add || b->mode == PROTO_MODE_alert_only ||
-        !(of_members || proto_scope_is_named(b->scope)))
+        !proto_scope_has_defaults(b->scope))
         return NULL;
     const struct core_user *u = of_members ? core_user_get(m, org, b->subject) : NULL;
     const struct core_budget_index *of_team = u ? core_team_defaults(m, org, u->team) : NULL;

@@ -147,8 +147,8 @@ static void changed(struct core_machine *m, struct core_command *x, struct core_
 
 static bool is_valid(uint8_t scope, uint32_t subject, struct proto_str selector)
 {
-    const bool numbered = scope == PROTO_SCOPE_team || scope == PROTO_SCOPE_key;
-    return selector.n == 0 && (subject == 0 ? scope == PROTO_SCOPE_org : numbered);
+    return proto_scope(scope)->has_guardrails && selector.n == 0 &&
+           proto_scope_takes(scope, subject, selector);
 }
 
 static enum proto_code bind_check(const struct proto_command *c)

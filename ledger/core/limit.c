@@ -29,21 +29,10 @@ static bool is_valid(const struct core_limit_id *w)
 {
     if (!core_patterns_are_valid(w->models_n, w->models))
         return false;
-    switch (w->scope) {
-    case PROTO_SCOPE_org:
-        return w->subject == 0 && w->selector.n == 0;
-    case PROTO_SCOPE_team:
-    case PROTO_SCOPE_key:
-        return w->subject != 0 && w->selector.n == 0;
-    case PROTO_SCOPE_customer:
-    case PROTO_SCOPE_model:
-    case PROTO_SCOPE_provider:
-        return w->subject == 0 && w->selector.n > 0;
-    case PROTO_SCOPE_member:
-        return w->subject != 0 ? w->selector.n == 0 : is_wildcard(w);
-    default:
+    if (is_wildcard(w) && !proto_limit_has_default(w->scope))
         return false;
-    }
+    return proto_scope(w->scope)->limit_level != 0 &&
+           proto_scope_takes(w->scope, w->subject, w->selector);
 }
 
 static bool has_record(const struct core_limit_id *w)

@@ -34,11 +34,6 @@ static struct bound bound_of(struct core_machine *m, const struct proto_uuid *or
     return bound;
 }
 
-static bool is_of_people(unsigned scope)
-{
-    return scope == PROTO_SCOPE_org || scope == PROTO_SCOPE_team || scope == PROTO_SCOPE_member;
-}
-
 /* Counts the mail, and sets a->last if it is the last one that fits. Returns false if the mail does
  * not fit, or if x is a trial. */
 static bool count_mail(struct core_machine *m, struct core_command *x, struct core_alert *a)
@@ -47,7 +42,7 @@ static bool count_mail(struct core_machine *m, struct core_command *x, struct co
     unsigned n = 0;
     const uint32_t scope = core_has_shares(m) ? a->scope : 0;
     bounds[n++] = bound_of(m, &x->org_id, a->budget, a->subject, CORE_REFUSAL_MAILS_OF_BUDGET);
-    if (!is_of_people(a->scope))
+    if (!proto_scope(a->scope)->is_of_people)
         bounds[n++] = bound_of(m, &x->org_id, 0, scope, CORE_REFUSAL_MAILS_OF_PROGRAMS);
     for (unsigned i = 0; i < n; i++)
         if (bounds[i].used >= bounds[i].most)

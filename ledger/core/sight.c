@@ -34,11 +34,9 @@ bool core_sight_covers_subject(struct core_machine *m, const struct proto_uuid *
 {
     if (!core_sight_is_narrow(sight))
         return true;
-    switch (scope) {
-    case PROTO_SCOPE_org:
-    case PROTO_SCOPE_model:
-    case PROTO_SCOPE_provider:
+    if (scope == PROTO_SCOPE_org || proto_scope_is_target(scope))
         return true; /* These bind every member. */
+    switch (scope) {
     case PROTO_SCOPE_team:
         return subject == sight.team;
     case PROTO_SCOPE_key: {

@@ -54,7 +54,7 @@ ADMIN_NOUNS(X)
 #undef X
 
 /* For .words, from a list of X(number, name): "org|team|..." */
-#define ADMIN_WORD(number, name) "|" #name
+#define ADMIN_WORD(number, name, ...) "|" #name
 #define ADMIN_WORDS(list) &(list(ADMIN_WORD))[1]
 
 #define ADMIN_PAYABLE "whole cents, from 5 to 999,999.99 dollars"

@@ -64,13 +64,6 @@ bool proto_command_get(const void *p, size_t n, struct proto_command *c, const c
     return ok;
 }
 
-static uint32_t level_of_limit(unsigned scope)
-{
-    if (proto_scope_is_target(scope))
-        return PROTO_LEVEL_RATE_MODELS;
-    return scope == PROTO_SCOPE_member ? PROTO_LEVEL_ACCESS : 0;
-}
-
 static uint32_t level_of_actions(const struct proto_guardrail_put *v)
 {
 #define X(detector)                                                                                \
@@ -99,15 +92,13 @@ static uint32_t level_of_values(const struct proto_command *c)
             return PROTO_LEVEL_BILLING;
         return c->body.service_make.rights & PROTO_SERVICE_PEOPLE ? PROTO_LEVEL_PEOPLE : 0;
     case PROTO_CMD_limit_put:
-        return level_of_limit(c->body.limit_put.scope);
+        return proto_scope(c->body.limit_put.scope)->limit_level;
     case PROTO_CMD_limit_delete:
-        return level_of_limit(c->body.limit_delete.scope);
+        return proto_scope(c->body.limit_delete.scope)->limit_level;
     case PROTO_CMD_budget_put: /* a partial one is checked when it runs, as it always was */
         if (b->budget != 0 && b->given != 0)
             return 0;
-        if (b->scope == PROTO_SCOPE_provider)
-            return PROTO_LEVEL_CHILDREN;
-        return b->scope == PROTO_SCOPE_member ? PROTO_LEVEL_PEOPLE : 0;
+        return proto_budget_level(b->scope, b->selector);
     case PROTO_CMD_reserve:
         if (c->body.reserve.flags & PROTO_RESERVE_LEASED)
             return PROTO_LEVEL_LOST_EDGES;

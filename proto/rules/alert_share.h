@@ -40,10 +40,9 @@ static inline unsigned proto_share_of(unsigned kind, unsigned scope)
 /* Returns whether the share's messages are sent before the others. */
 static inline bool proto_share_is_important(unsigned share)
 {
-    return share == PROTO_SHARE_GENERAL || share == PROTO_SHARE_CLUSTER ||
-           share == PROTO_SHARE_SCOPES + PROTO_SCOPE_org ||
-           share == PROTO_SHARE_SCOPES + PROTO_SCOPE_team ||
-           share == PROTO_SHARE_SCOPES + PROTO_SCOPE_provider;
+    if (share > PROTO_SHARE_SCOPES)
+        return proto_scope(share - PROTO_SHARE_SCOPES)->has_urgent_alerts;
+    return share == PROTO_SHARE_GENERAL || share == PROTO_SHARE_CLUSTER;
 }
 
 #endif

@@ -3,10 +3,56 @@
 
 #include "proto/text/str.h"
 #include "proto/wire/fields.h"
+#include "proto/wire/level.h"
 
-PROTO_DEFINE_NAME(proto_scope_name, PROTO_SCOPES)
 PROTO_DEFINE_NAME(proto_window_name, PROTO_WINDOWS)
 PROTO_DEFINE_NAME(proto_mode_name, PROTO_MODES)
+
+const struct proto_scope_row *proto_scope(unsigned scope)
+{
+    enum { PROTO_LEVEL_NEVER = 0 };
+#define X(number, name, title, subject, budgets, each, limits, ...)                                \
+    [number] = {#name,                                                                             \
+                title,                                                                             \
+                PROTO_SUBJECT_##subject,                                                           \
+                PROTO_LEVEL_##budgets,                                                             \
+                PROTO_LEVEL_##each,                                                                \
+                PROTO_LEVEL_##limits,                                                              \
+                __VA_ARGS__},
+    static const struct proto_scope_row rows[] = {{.name = "?", .title = "?"}, PROTO_SCOPES(X)};
+#undef X
+    return &rows[scope <= PROTO_SCOPE_LAST ? scope : 0];
+}
+
+const char *proto_scope_name(unsigned scope)
+{
+    return proto_scope(scope)->name;
+}
+
+bool proto_scope_takes(unsigned scope, uint32_t number, struct proto_str selector)
+{
+    switch (proto_scope(scope)->subject) {
+    case PROTO_SUBJECT_none:
+        return number == 0 && selector.n == 0;
+    case PROTO_SUBJECT_record:
+        if (number != 0)
+            return selector.n == 0;
+        return proto_scope(scope)->each_level != 0 && proto_str_eq(selector, proto_str_of("*"));
+    case PROTO_SUBJECT_name:
+    case PROTO_SUBJECT_target:
+        return number == 0 && selector.n > 0;
+    default:
+        return false;
+    }
+}
+
+uint32_t proto_budget_level(unsigned scope, struct proto_str selector)
+{
+    const struct proto_scope_row *row = proto_scope(scope);
+    if (row->each_level != 0 && proto_str_eq(selector, proto_str_of("*")))
+        return row->each_level;
+    return row->budget_level;
+}
 
 unsigned proto_scope_parse(struct proto_str s)
 {

@@ -18,12 +18,18 @@ enum proto_limit_value { PROTO_LIMIT_VALUES(X) };
 enum { PROTO_ALL_LIMIT_VALUES = 0 PROTO_LIMIT_VALUES(X) };
 #undef X
 
+/* Returns whether the scope has a rate limit with the subject `*`. A key's record holds its own limit,
+ * so a key has no default. */
+static inline bool proto_limit_has_default(unsigned scope)
+{
+    const struct proto_scope_row *row = proto_scope(scope);
+    return row->limit_level != 0 && row->each_level != 0 && scope != PROTO_SCOPE_key;
+}
+
 /* Returns whether a limit with this scope and selector can have a default to inherit from. */
 static inline bool proto_limit_can_inherit(unsigned scope, struct proto_str selector)
 {
-    const bool has_defaults = scope == PROTO_SCOPE_member || scope == PROTO_SCOPE_customer ||
-                              proto_scope_is_target(scope);
-    return has_defaults && !(selector.n == 1 && selector.p[0] == '*');
+    return proto_limit_has_default(scope) && !(selector.n == 1 && selector.p[0] == '*');
 }
 
 #endif

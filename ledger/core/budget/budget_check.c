@@ -197,11 +197,17 @@ static void add_indexed(struct core_machine *m, const struct core_subject *s, ui
         add_budget(m, s, index->budget[i], name, matches);
 }
 
+static inline bool may_have_budgets(const struct core_subject *s, uint8_t scope)
+{
+    const uint16_t *count = core_budgets_in_scope(s->org, scope);
+    return count == NULL || *count != 0;
+}
+
 /* The narrowest budgets come first, so that add_budget finds those that replace a default. */
 static void add_named(struct core_machine *m, const struct core_subject *s, uint8_t scope,
                       struct proto_str name, struct core_budget_matches *matches)
 {
-    if (s->org->budgets_in_scope[scope] == 0 || name.n == 0)
+    if (!may_have_budgets(s, scope) || name.n == 0)
         return;
     const struct proto_str plain = core_name_plain(m, name);
     if (plain.n != name.n)
@@ -215,7 +221,7 @@ static void add_named(struct core_machine *m, const struct core_subject *s, uint
 static void add_numbered(struct core_machine *m, const struct core_subject *s, uint8_t scope,
                          uint32_t subject, struct core_budget_matches *matches)
 {
-    if (s->org->budgets_in_scope[scope] != 0)
+    if (may_have_budgets(s, scope))
         add_indexed(m, s, scope, false, subject, no_name, matches);
 }
 
@@ -326,9 +332,9 @@ void core_budget_match_model(struct core_machine *m, const struct core_subject *
     matches->n = matches->any_model;
     matches->overflow = matches->has_parts = false;
     matches->model = model;
-    if (s->org->budgets_in_scope[PROTO_SCOPE_model] != 0)
+    if (may_have_budgets(s, PROTO_SCOPE_model))
         add_of_model(m, s, model, matches);
-    if (s->org->provider_budgets != 0 && model->provider.n > 0) {
+    if (may_have_budgets(s, PROTO_SCOPE_provider) && model->provider.n > 0) {
         add_indexed(m, s, PROTO_SCOPE_provider, false, 0, model->provider, matches);
         add_indexed(m, s, PROTO_SCOPE_provider, true, 0, model->provider, matches);
     }

@@ -46,6 +46,17 @@ struct core_budget_matches {
     struct core_budget_match e[CORE_HOLD_COUNTERS_ALL];
 };
 
+/* Returns the org's count of live budgets in the scope, which saves lookups while it is 0. Returns
+ * NULL if the org's record has no count for the scope. */
+static inline uint16_t *core_budgets_in_scope(struct core_org *org, unsigned scope)
+{
+    if (scope == PROTO_SCOPE_provider)
+        return &org->provider_budgets;
+    if (scope < sizeof org->budgets_in_scope / sizeof *org->budgets_in_scope)
+        return &org->budgets_in_scope[scope];
+    return NULL;
+}
+
 /* One budget, as it is now. name: for a `*` budget; else empty. */
 void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, struct core_budget *b, struct proto_str name,

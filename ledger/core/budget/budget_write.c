@@ -174,20 +174,17 @@ static struct proto_str downgrade_of(const struct core_budget *b)
 static void add_to_count(uint16_t *count, int more)
 {
     if (*count != UINT16_MAX)
-        *count = (uint16_t)(*count + more);
+        add_to_count(count, more);
 }
 
 static void count_in_scope(struct core_machine *m, struct core_command *x,
                            const struct core_budget *b, int more)
 {
-    if (b->scope == PROTO_SCOPE_provider) {
-        add_to_count(&x->org->provider_budgets, more);
+    uint16_t *count = core_budgets_in_scope(x->org, b->scope);
+    if (count)
+        add_to_count(count, more);
+    if (b->scope != PROTO_SCOPE_member)
         return;
-    }
-    if (b->scope != PROTO_SCOPE_member) {
-        add_to_count(&x->org->budgets_in_scope[b->scope], more);
-        return;
-    }
     struct core_user *u = core_user_get(m, &x->org_id, b->subject);
     if (u) {
         u->budgets = (uint8_t)(u->budgets + more);
@@ -236,17 +233,6 @@ void core_budget_index_key(struct core_machine *m, struct core_command *x, uint3
 }
 
 /* ---- put ---- */
-static bool scope_is_valid(const struct proto_budget_put *b)
-{
-    if (b->scope < PROTO_SCOPE_org || b->scope > PROTO_SCOPE_LAST)
-        return false;
-    if (b->scope == PROTO_SCOPE_team || b->scope == PROTO_SCOPE_key)
-        return b->subject != 0 && b->selector.n == 0;
-    if (b->scope == PROTO_SCOPE_member)
-        return proto_str_eq(b->selector, proto_str_of(b->subject != 0 ? "" : "*"));
-    return b->subject == 0 && (b->selector.n > 0) == (b->scope != PROTO_SCOPE_org);
-}
-
 /* A mode has what it needs, and nothing of another one. */
 static bool mode_is_valid(const struct proto_budget_put *b)
 {
@@ -263,7 +249,8 @@ static enum proto_code settings_check(const struct proto_budget_put *b)
     for (uint32_t i = 0; i < b->alerts.n; i++)
         if (alert[i] < 1 || alert[i] > 100 || (i > 0 && alert[i] <= alert[i - 1]))
             return PROTO_MALFORMED;
-    if (!scope_is_valid(b) || !mode_is_valid(b) || b->window < 1 || b->window > PROTO_WINDOW_LAST ||
+    if (!proto_scope_takes(b->scope, b->subject, b->selector) || !mode_is_valid(b) ||
+        b->window < 1 || b->window > PROTO_WINDOW_LAST ||
         (b->status != 0 && b->status != 402 && b->status != 429))
         return PROTO_MALFORMED;
     if (b->limit < 0 || b->soft_limit < 0)
@@ -595,9 +582,7 @@ static void put_run(struct core_machine *m, struct core_command *x)
     if (is_partial(c)) {
         now = settings(old);
         proto_budget_put_merge(&now, c);
-        const bool early =
-            (now.scope == PROTO_SCOPE_member && core_machine_level(m) < PROTO_LEVEL_PEOPLE) ||
-            (now.scope == PROTO_SCOPE_provider && core_machine_level(m) < PROTO_LEVEL_CHILDREN);
+        const bool early = core_machine_level(m) < proto_budget_level(now.scope, now.selector);
         code = early ? PROTO_MALFORMED : settings_check(&now);
     }
     if (!proto_str_eq(now.selector,
@@ -711,7 +696,7 @@ uint32_t core_budget_delete_all(struct core_machine *m, struct core_command *x, 
         return n;
     for (uint8_t each = 1; each <= PROTO_SCOPE_LAST; each++) {
         const struct core_budget of_team = {.scope = each, .wildcard = true, .team = subject};
-        if (each == PROTO_SCOPE_member || proto_scope_is_named(each))
+        if (proto_scope_has_defaults(each))
             n += delete_indexed(m, x, &of_team);
     }
     return n;

@@ -76,8 +76,7 @@ void core_aside_tell_parent(struct core_machine *m, const struct proto_uuid *org
 static bool keeps(const struct core_budget *b)
 {
     return b && b->models_bytes == 0 &&
-           (b->scope == PROTO_SCOPE_org || b->scope == PROTO_SCOPE_team ||
-            b->scope == PROTO_SCOPE_member || b->scope == PROTO_SCOPE_key);
+           (b->scope == PROTO_SCOPE_org || proto_scope_is_numbered(b->scope));
 }
 
 int64_t core_aside_kept(struct core_machine *m, const struct proto_uuid *org_id,

@@ -242,9 +242,7 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
 bool advice_defaults(struct admin_advice *a)
 {
     const struct proto_budget_put *put = &a->command.body.budget_put;
-    const bool of_members = a->budget.scope == PROTO_SCOPE_member;
-    if (a->op->command != PROTO_CMD_budget_put ||
-        !(of_members || proto_scope_is_named(a->budget.scope)))
+    if (a->op->command != PROTO_CMD_budget_put || !proto_scope_has_defaults(a->budget.scope))
         return true;
     /* In a dry run, the subject of an invited person's budget is the invitation's number. */
     if (a->stage == BEGINS && a->budget.subject != 0 && !(put->invited && a->task->dry_run)) {
@@ -267,7 +265,7 @@ bool advice_defaults(struct admin_advice *a)
         tell_capping(a);
     if (put->invited)
         advice_say(a, a->out, "this person is invited, and has this budget from the first call on");
-    if (of_members && put->budget == 0)
+    if (proto_scope_is_numbered(a->budget.scope) && put->budget == 0)
         advice_say(a, a->out,
                    "it counts calls with personal keys only; shared keys are not limited by it");
     return true;

@@ -73,12 +73,12 @@ const char *advice_cause(unsigned code)
 
 uint8_t advice_dimension(unsigned scope)
 {
-    static const uint8_t of_scope[PROTO_SCOPE_LAST + 1] = {
-        [PROTO_SCOPE_env] = PROTO_BY_env,          [PROTO_SCOPE_model] = PROTO_BY_model,
-        [PROTO_SCOPE_agent] = PROTO_BY_agent,      [PROTO_SCOPE_customer] = PROTO_BY_customer,
-        [PROTO_SCOPE_user] = PROTO_BY_user,        [PROTO_SCOPE_session] = PROTO_BY_session,
-        [PROTO_SCOPE_provider] = PROTO_BY_provider};
-    return scope <= PROTO_SCOPE_LAST ? of_scope[scope] : 0;
+    if (!proto_scope_is_named(scope) && !proto_scope_is_target(scope))
+        return 0;
+    for (unsigned dimension = 1; dimension < PROTO_BY_time; dimension++)
+        if (strcmp(proto_dimension_name(dimension), proto_scope_name(scope)) == 0)
+            return (uint8_t)dimension;
+    return 0;
 }
 
 struct proto_str *advice_filter(struct proto_usage_query *q, unsigned dimension)

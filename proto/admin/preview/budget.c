@@ -162,8 +162,7 @@ void preview_budget_put(struct admin_preview *p)
     const struct proto_budget_row *before = &p->before.budget;
     struct proto_budget_row *after = &p->after.budget;
     const bool keeps_subject = p->existed && admin_budgets_share_subject(before, after);
-    const bool may_refine =
-        after->scope == PROTO_SCOPE_member || proto_scope_is_named(after->scope);
+    const bool may_refine = proto_scope_has_defaults(after->scope);
     const bool is_moved = !keeps_subject || before->window != after->window;
     if ((p->task->dry_run || p->existed) && may_refine && is_moved)
         after->may_add = is_upgraded(p);
@@ -366,7 +365,7 @@ static void tell_spent_defaults(struct admin_preview *p)
 void preview_budget_delete(struct admin_preview *p)
 {
     const struct proto_budget_row *b = &p->before.budget;
-    if (b->scope != PROTO_SCOPE_member && !proto_scope_is_named(b->scope))
+    if (!proto_scope_has_defaults(b->scope))
         return;
     const struct preview_rows *all = preview_list(p, PROTO_QUERY_budgets);
     bool has_successor = false;
