@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Figures, times and names as people read them. Amounts are nano-dollars.
+import { SCOPES } from './scopes.js';
 import { h } from './ui/dom.js';
 import { localOf } from './zone.js';
 
@@ -46,11 +47,6 @@ export const second = times({ ...DAY, ...CLOCK, second: '2-digit' });
 // A budget's window after an amount.
 export const THIS = { monthly: 'this month', weekly: 'this week', daily: 'today', hourly: 'this hour', absolute: 'in total' };
 export const PER = { monthly: 'a month', weekly: 'a week', daily: 'a day', hourly: 'an hour', absolute: 'in total' };
-
-export const SCOPES = {
-    org: 'Whole organisation', team: 'Team', key: 'Key', member: 'Member', customer: 'Customer', user: 'User', agent: 'Agent',
-    session: 'Session', env: 'Environment', model: 'Model', provider: 'Provider',
-};
 
 /** Whom a budget, limit or guardrail is for: "Team Research", "Each customer". */
 export function whose({ scope, name, email, selector = '', team_name: team = '' }) {

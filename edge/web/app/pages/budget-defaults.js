@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets for each member or name: the form's fields for the team and for a default.
 import { list } from '../api.js';
-import { SCOPES } from '../format.js';
+import { NAMED, SCOPES, WITH_RECORD_DEFAULTS } from '../scopes.js';
 import { h } from '../ui/dom.js';
 import { checkField, choiceField, onlyIf } from '../ui/form.js';
 import { teamChoices } from '../ui/subject.js';
@@ -12,11 +12,8 @@ import { teamChoices } from '../ui/subject.js';
  * @typedef {(values: object) => { scope: string, subject?: string }} SubjectOf whom the form's values name
  */
 
-/** The scopes whose names the caller sends. */
-const NAMED = ['customer', 'user', 'agent', 'env', 'session'];
-
 /** @param {string | null} scope */
-const noun = (scope) => SCOPES[/** @type {keyof typeof SCOPES} */ (scope)].toLowerCase();
+const noun = (scope) => SCOPES[scope ?? ''].toLowerCase();
 
 /** @param {SubjectOf} subjectOf @param {string[]} scopes @param {Element} field */
 const forEachOf = (subjectOf, scopes, field) => onlyIf((/** @type {object} */ values) => {
@@ -37,7 +34,7 @@ export const defaultFields = (subjectOf, isDefault) => NAMED.map((scope) =>
 
 /** The note in the list of budgets. A budget for each member is always a default. @param {Budget} budget */
 export function defaultNote({ scope, selector, team, default: isDefault }) {
-    if (selector !== '*' || !(isDefault || scope === 'member')) {
+    if (selector !== '*' || !(isDefault || WITH_RECORD_DEFAULTS.includes(scope ?? ''))) {
         return null;
     }
     return h('div', team ? 'Team’s default' : 'Default');

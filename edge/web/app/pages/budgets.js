@@ -2,9 +2,10 @@
 // Budgets, and the meter that other pages show of them.
 import { get, list } from '../api.js';
 import { bindingNote, forecastNote, hasStopped, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
-import { PER, SCOPES, THIS, dollars, minute, money, percent, plural, whose, zone } from '../format.js';
+import { PER, THIS, dollars, minute, money, percent, plural, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { raiseAmount } from '../raise-amount.js';
+import { SCOPES } from '../scopes.js';
 import { seesAll, withoutRanking } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberField, onlyIf, reasonField, report, sideBySide, textField } from '../ui/form.js';

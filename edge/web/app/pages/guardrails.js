@@ -2,6 +2,7 @@
 // Guardrails, and whose calls they check.
 import { get, getAll, list } from '../api.js';
 import { capital, whose } from '../format.js';
+import { WITH_GUARDRAILS } from '../scopes.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, linesField, moreOptions, onlyIf, report, sideBySide, someOfField, textField } from '../ui/form.js';
 import { addButton, badge, card, empty, heading, named, rowActions, table } from '../ui/parts.js';
@@ -118,7 +119,7 @@ const put = (guardrail, takenNames = []) => ask({
 const bind = async ({ name }) => ask({
     title: `Apply “${name}”`,
     about: 'It takes effect immediately. The checks that it inherits go on.',
-    fields: await subjectFields(['org', 'team', 'key']),
+    fields: await subjectFields(WITH_GUARDRAILS),
     submit: 'Apply',
     ifExists: 'This replaces the guardrail that is applied there.',
     send: (values, changes, save) => save('guardrail/bind', { name, ...values }),

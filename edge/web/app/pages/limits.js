@@ -2,6 +2,7 @@
 // Limits on calls and tokens a minute, and on calls at once.
 import { list } from '../api.js';
 import { count, whose } from '../format.js';
+import { WITH_LIMITS } from '../scopes.js';
 import { scopesInUse } from '../selling.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, follower, onlyIf, sideBySide, textField } from '../ui/form.js';
@@ -113,7 +114,7 @@ export async function limitsPage({ org, mayChange }) {
     const ceilings = KINDS.filter(({ name }) => org[`max_${name}`])
         .map(({ name, title }) => `${count(org[`max_${name}`])} ${title.toLowerCase()}`);
     const limits = await list('limit');
-    const add = async () => put(null, limits, await scopesInUse(org, ['org', 'team', 'member', 'key', 'model', 'provider', 'customer'], limits));
+    const add = async () => put(null, limits, await scopesInUse(org, WITH_LIMITS, limits));
     return [
         heading('Rate limits', 'Limit how fast calls can be made. A call over a limit costs nothing, and the response says when to retry.',
             mayChange && addButton('New limit', add)),

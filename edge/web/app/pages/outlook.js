@@ -2,8 +2,9 @@
 // What the Overview shows of the present: what is left, the forecast, who is refused, and the budgets at risk.
 import { byUrgency, forecastNote, isAtRisk, isRefusing, noRiskText, onDay, stateOf } from '../budget-state.js';
 import { asideNote, balanceFigure, balanceNote, bindingBudget } from '../credit.js';
-import { SCOPES, THIS, capital, day, money, plural, whose } from '../format.js';
+import { THIS, capital, day, money, plural, whose } from '../format.js';
 import { link } from '../route.js';
+import { SCOPES } from '../scopes.js';
 import { h } from '../ui/dom.js';
 import { bar, card, empty, figure, oneLine, rowActions } from '../ui/parts.js';
 import { budgetName, fullest, limitOf, meter, raiseBudget, raiseFor } from './budgets.js';

@@ -2,6 +2,7 @@
 // System prompts. They are shown on the page of the guardrails.
 import { list, post } from '../api.js';
 import { whose } from '../format.js';
+import { WITH_GUARDRAILS } from '../scopes.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, linesField, reasonField } from '../ui/form.js';
 import { addButton, card, empty, named, rowActions, table } from '../ui/parts.js';
@@ -15,7 +16,7 @@ const promptFields = (value) => [
 const add = async () => ask({
     title: 'New system prompt',
     about: 'A call gets the prompts of its organisation, team and key, in this order.',
-    fields: [await subjectFields(['org', 'team', 'key']), promptFields()],
+    fields: [await subjectFields(WITH_GUARDRAILS), promptFields()],
     submit: 'Add prompt',
     async send(values) {
         const taken = (await list('prompt')).find(({ scope, subject }) => scope === values.scope && `#${subject}` === (values.subject ?? '#0'));

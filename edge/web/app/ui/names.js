@@ -3,8 +3,9 @@
 // names that are taken.
 import { get, getAll, list } from '../api.js';
 import { catalogue, usual } from '../catalogue.js';
-import { SCOPES, sentence } from '../format.js';
+import { sentence } from '../format.js';
 import { choose } from '../route.js';
+import { SCOPES, WITH_NAMES } from '../scopes.js';
 import { withoutUnused } from '../selling.js';
 import { h } from './dom.js';
 import { ask, noticesOf, onlyIf, report, textField } from './form.js';
@@ -19,10 +20,7 @@ import { banner, button, options } from './parts.js';
 
 const OFFERED_MAX = 500; // those that spent most
 const OFFERED_SINCE = '60d';
-const FILTERS = {
-    customer: SCOPES.customer, user: SCOPES.user, agent: SCOPES.agent, session: SCOPES.session, env: SCOPES.env,
-    model: SCOPES.model, provider: SCOPES.provider,
-};
+const FILTERS = Object.fromEntries(WITH_NAMES.map((scope) => [scope, SCOPES[scope]]));
 let lastId = 0;
 
 // ---- names that calls have had ----

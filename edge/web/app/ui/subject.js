@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whom a budget, limit or guardrail is for: a scope, and a subject within it.
 import { list } from '../api.js';
-import { SCOPES, keyName } from '../format.js';
+import { keyName } from '../format.js';
+import { SCOPES, WITH_NAMES } from '../scopes.js';
 import { choiceField, onlyIf, sideBySide } from './form.js';
 import { memberField, nameFields } from './names.js';
 
-const hasName = (scope) => !['org', 'team', 'key', 'member'].includes(scope);
+const hasName = (scope) => WITH_NAMES.includes(scope);
 
 /** The form has two choices for the scope member. */
 const scopeChoices = (scope) => (scope === 'member' ? [['members', 'Each member'], [scope, 'One member']] : [[scope, SCOPES[scope]]]);
