@@ -174,8 +174,8 @@ static struct proto_str downgrade_of(const struct core_budget *b)
 static void add_to_count(uint16_t *count, int more)
 {
     if (*count != UINT16_MAX)
-        add_to_count(count, more);
         *count = (uint16_t)(*count + more);
+}
 
 static void count_in_scope(struct core_machine *m, struct core_command *x,
                            const struct core_budget *b, int more)
