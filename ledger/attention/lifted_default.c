@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/attention/lifted_default.h"
 
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_added.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/people/user.h"
 #include "proto/rules/budget_default.h"
 
@@ -40,11 +41,11 @@ const struct core_budget *lifted_default(struct core_machine *m, const struct pr
                                          const struct core_budget *b)
 {
     const bool of_members = b->scope == PROTO_SCOPE_member;
-    if (b->deleted || b->may_add || b->mode == PROTO_MODE_alert_only ||
+    if (b->deleted || core_budget_may_add(b) || b->mode == PROTO_MODE_alert_only ||
         !proto_scope_has_defaults(b->scope))
         return NULL;
     const struct core_user *u = of_members ? core_user_get(m, org, b->subject) : NULL;
-    const struct core_budget_index *of_team = u ? core_team_defaults(m, org, u->team) : NULL;
+    const struct core_budget_index *of_team = core_team_defaults(m, org, b->scope, u ? u->team : 0);
     const struct core_budget for_all = {.scope = b->scope, .wildcard = true};
     const struct core_budget_index *const lists[] = {of_team, siblings_of(m, org, &for_all)};
     for (size_t k = 0; k < sizeof lists / sizeof *lists; k++) {

@@ -8,6 +8,7 @@
 #include "ledger/core/access.h"
 #include "ledger/core/binding.h"
 #include "ledger/core/bound_keys.h"
+#include "ledger/core/budget/budget_carry.h"
 #include "ledger/core/budget/budget_write.h"
 #include "ledger/core/child/child_end.h"
 #include "ledger/core/fixed_names.h"
@@ -322,6 +323,7 @@ void core_apikey_move(struct core_machine *m, struct core_command *x, uint32_t n
         return;
     core_children_end_all(m, &x->org_id, number);
     core_budget_index_key(m, x, number, false);
+    core_budget_carry_to_team(m, x, PROTO_SCOPE_key, number, key->team, team);
     count_in_team(m, x, key->team, -1);
     key->team = team;
     core_touch(m, key);

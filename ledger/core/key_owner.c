@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/key_owner.h"
 
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/run_budget.h"
 
 static uint32_t owner_of(struct core_machine *m, const struct proto_uuid *org, unsigned scope,
@@ -15,9 +16,9 @@ static uint32_t owner_of(struct core_machine *m, const struct proto_uuid *org, u
 }
 
 uint32_t core_budget_key_owner(struct core_machine *m, const struct proto_uuid *org,
-                               const struct core_budget *b)
+                               const struct core_budget *b, const struct core_counter_ref *ref)
 {
-    const uint32_t owner = owner_of(m, org, b->scope, b->subject);
+    const uint32_t owner = owner_of(m, org, b->scope, core_budget_subject(b, ref));
     if (owner == 0 || core_run_key_of(m, org, b) != NULL)
         return 0;
     return owner;

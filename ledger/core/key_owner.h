@@ -8,10 +8,10 @@
 
 #include "ledger/core/state.h"
 
-/* Returns the owner of the personal key whose budget is `b`, or 0. A run's budget has no owner:
+/* Returns the owner of the personal key that `b` counts in `ref`, or 0. A run's budget has no owner:
  * whoever starts a run chooses its budget, and sees what it spends. */
 uint32_t core_budget_key_owner(struct core_machine *m, const struct proto_uuid *org,
-                               const struct core_budget *b);
+                               const struct core_budget *b, const struct core_counter_ref *ref);
 /* Returns the key's owner if `a` is a warning, a refusal or a raise that is mailed about the budget
  * of a personal key. Otherwise returns 0. */
 uint32_t core_alert_key_owner(struct core_machine *m, const struct proto_uuid *org,

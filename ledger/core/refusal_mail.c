@@ -147,7 +147,7 @@ void core_mail_raise(struct core_machine *m, struct core_command *x,
                      const struct core_budget_match *match)
 {
     struct core_alert a;
-    uint32_t member = core_budget_key_owner(m, &x->org_id, match->budget);
+    uint32_t member = core_budget_key_owner(m, &x->org_id, match->budget, &match->ref);
     const bool of_member = match->budget->scope == PROTO_SCOPE_member;
     if ((member == 0 && !of_member) || !may_mail(m, x) || !describe(m, x, match, &a))
         return;

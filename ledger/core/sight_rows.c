@@ -134,6 +134,8 @@ static bool budget_rule(struct filter *f)
         return false;
     if (v.scope == PROTO_SCOPE_member)
         return v.member == 0 || covers(f, v.scope, v.member);
+    if (v.key != 0)
+        return covers(f, v.scope, v.key);
     if (!is_wildcard(v.selector)) /* `name` may only repeat what the query has asked for. */
         return covers(f, v.scope, v.subject);
     return is_wildcard(v.name) || covers(f, v.scope, v.subject);

@@ -39,6 +39,7 @@ void proto_budget_add_subject(struct proto_budget_row *each, const struct proto_
     if (one->member == 0)
         each->fullest_name = one->name;
     each->fullest_member = one->member;
+    each->fullest_key = one->key;
     each->fullest_address = one->address;
     each->fullest_spent = one->spent;
     each->fullest_limit = proto_budget_whole(one);

@@ -366,7 +366,7 @@ PROTO_DECLARE(adjust)
 PROTO_DECLARE(rebate)
 /* scope, window, mode: enums of budget.h.
  * subject: the team's, key's or member's number for those scopes, otherwise 0. The scope member may
- *     have the selector `*` instead: the default of each member (ledger/core/budget/budget_member.h).
+ *     have the selector `*` instead: the default of each member (ledger/core/budget/budget_spender.h).
  * selector: the name, for the scopes customer, user, agent, session, model and env. `*`: any name;
  *     each has its own counter.
  * budget: its number; 0: a new one.
@@ -381,12 +381,12 @@ PROTO_DECLARE(rebate)
  * counted: encoded proto_counted messages, one after the other: what was spent from counted_since_us
  *     on. Each counter of the present window is raised to at least its amount. Nothing is raised if the
  *     window began after that time, nor for a name that would share a counter (ledger/core/name.h).
- *     Both fields count whatever `given` says. A member's name is the number in decimal.
+ *     Both fields count whatever `given` says. A member's or key's name is its number in decimal.
  * models: it counts only calls of these (proto_model_matches); empty: all. At most
  *     PROTO_PATTERNS_BYTES, with one more byte for each.
  * invited: only for a new budget of the scope member. `subject` is then the number of a pending
  *     invitation, and the budget is for the member that this person will be. Refusal: MEMBER_UNKNOWN.
- * team: only for a `*` budget of members, or from PROTO_LEVEL_REPLACEABLE on of a named scope
+ * team: only for a `*` budget of members or keys, or from PROTO_LEVEL_REPLACEABLE on of a named scope
  *     (proto_scope_is_named). It is for this team's members or keys; 0: for all.
  * replaceable: only for a `*` budget of a named scope. A narrower budget replaces it.
  * recount: a proto_recount (message/recount.h) follows each entry of `counted`, which can then lower

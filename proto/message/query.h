@@ -370,10 +370,11 @@ PROTO_DECLARE(customer_row)
  * state: see budget_state.h. The fields from refusing_count on sum up the subjects of a `*` budget.
  * refusing_more: the count may be too low. compared_all: no other subject can be the fullest.
  * written_off: the room that write-offs have used up. It is part of neither `spent` nor `left`.
- * team, replaceable: as in budget_put. replaced_by: the own budget of `name` that replaces this one.
+ * team, replaceable: as in budget_put. replaced_by: the budget that replaces this one for the subject.
  * binding: in a member's row, another budget on all models that leaves this member less; 0: none.
  * member_team: the team that `member` is in now. may_add: see ledger/core/budget/budget_default.h.
- * stays_added: see budget_default.h. */
+ * stays_added: see budget_default.h. key: whose counter it is, in a default for keys. `name` is then
+ * the key's label. The query `budget` takes a key's number in decimal as the name. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \
     F(U32, budget, 0)                                                                              \
     F(U32, generation, 0)                                                                          \
@@ -443,7 +444,9 @@ PROTO_DECLARE(customer_row)
     F(U32, replaced_by, 0)                                                                         \
     F(LEVEL, added_caps, PROTO_LEVEL_ADDED_CAPS)                                                   \
     F(BOOL, may_add, 0)                                                                            \
-    F(U8, stays_added, 0)
+    F(U8, stays_added, 0)                                                                          \
+    F(U32, key, 0)                                                                                 \
+    F(U32, fullest_key, 0)
 PROTO_DECLARE(budget_row)
 
 /* bound: to how many of the org, its teams and its keys. */

@@ -42,7 +42,7 @@ struct proto_scope_row {
     X(5, agent, "Agent", name, FIRST, FIRST, NEVER, 0, 0, 0, 7)                                    \
     X(6, customer, "Customer", name, FIRST, FIRST, FIRST, 0, 0, 0, 5)                              \
     X(7, user, "User", name, FIRST, FIRST, NEVER, 0, 0, 0, 6)                                      \
-    X(8, key, "Key", record, FIRST, NEVER, FIRST, 1, 0, 0, 3)                                      \
+    X(8, key, "Key", record, FIRST, KEY_DEFAULTS, FIRST, 1, 0, 0, 3)                               \
     X(9, session, "Session", name, FIRST, FIRST, NEVER, 0, 0, 0, 8)                                \
     X(10, member, "Member", record, PEOPLE, PEOPLE, ACCESS, 0, 0, 1, 4)                            \
     X(11, provider, "Provider", target, CHILDREN, CHILDREN, RATE_MODELS, 0, 1, 0, 11)

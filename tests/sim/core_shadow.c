@@ -15,7 +15,7 @@
  */
 #include "books.h"
 #include "campaign.h"
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/record.h"
 #include "proto/rules/money.h"
 #include "shadow_children.h"
@@ -212,7 +212,7 @@ static bool same_counter(const struct shadow_counter *c, const struct proto_uuid
     else if (c->instance.s[0] == *SHADOW_POOL)
         memset(&h, 0xfd, sizeof h);
     else if (c->instance.s[0] == *SHADOW_MEMBER)
-        memcpy(h.b, core_member_instance(shadow_member_named(proto_str_of(c->instance.s + 1))).b,
+        memcpy(h.b, core_spender_instance(shadow_member_named(proto_str_of(c->instance.s + 1))).b,
                sizeof ref->instance);
     else if (c->instance.s[0])
         proto_sha256_of(c->instance.s, strlen(c->instance.s), &h);

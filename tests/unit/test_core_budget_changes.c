@@ -102,7 +102,7 @@ static int64_t checked_room(struct world *w, const struct budget *b, uint32_t me
     struct core_machine *m = w->rig.m;
     const struct proto_uuid *org = &w->rig.org;
     struct core_budget_match match;
-    core_budget_find_member(m, org, core_org_get(m, org),
+    core_budget_find_spender(m, org, core_org_get(m, org),
                             core_get_numbered(m, CORE_TABLE_budget, org, b->number), member,
                             &match);
     const int64_t spent = core_budget_spent(&match), since_us = match.window.start_us;

@@ -14,6 +14,12 @@
 /* core_budget.may_add has this bit from PROTO_LEVEL_ADDED_CAPS on. Older budgets have 0. */
 enum { CORE_MAY_ADD = 1 };
 
+/* No default for keys is older than that level, so no key's budget has to keep the former rule. */
+static inline bool core_budget_may_add(const struct core_budget *b)
+{
+    return b->may_add != 0 || b->scope == PROTO_SCOPE_key;
+}
+
 /* Returns the other bits, which are the argument `stays_added` of proto_budget_is_added. */
 static inline uint8_t core_budget_stays_added(const struct core_budget *b)
 {
@@ -24,7 +30,7 @@ static inline uint8_t core_budget_stays_added(const struct core_budget *b)
 static inline bool core_budget_is_added(const struct core_budget *own,
                                         const struct core_budget *by_default)
 {
-    return own->may_add != 0 &&
+    return core_budget_may_add(own) &&
            proto_budget_is_added(own->window, own->limit, core_budget_stays_added(own),
                                  by_default->window, by_default->limit);
 }

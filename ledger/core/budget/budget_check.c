@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/budget/budget_check.h"
 
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_model.h"
 #include "ledger/core/budget/budget_raise.h"
 #include "ledger/core/budget/counter.h"
@@ -32,7 +32,7 @@ static bool is_own(const struct core_counter_ref *ref)
 {
     static const struct core_short_hash no_instance;
     return !core_short_hash_eq(&ref->instance, &no_instance) && !core_budget_is_shared(ref) &&
-           !core_is_member_instance(&ref->instance) && !core_is_pool(ref);
+           !core_is_spender_instance(&ref->instance) && !core_is_pool(ref);
 }
 
 /* ---- which ones apply ---- */
@@ -66,13 +66,13 @@ static inline void end_match(struct core_machine *m, const struct proto_uuid *or
     find_pool(m, org_id, match);
 }
 
-void core_budget_find_member(struct core_machine *m, const struct proto_uuid *org_id,
-                             const struct core_org *org, struct core_budget *b, uint32_t user,
-                             struct core_budget_match *match)
+void core_budget_find_spender(struct core_machine *m, const struct proto_uuid *org_id,
+                              const struct core_org *org, struct core_budget *b, uint32_t spender,
+                              struct core_budget_match *match)
 {
     begin_match(m, org, b, no_name, match);
     if (b->wildcard)
-        match->ref.instance = core_member_instance(user);
+        match->ref.instance = core_spender_instance(spender);
     match->counter = core_counter_get(m, org_id, &match->ref);
     end_match(m, org_id, org, match);
 }
@@ -105,8 +105,8 @@ void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
                       struct core_budget_match *match)
 {
     name = core_name_plain(m, name);
-    if (b->scope == PROTO_SCOPE_member) {
-        core_budget_find_member(m, org_id, org, b, core_member_named(name), match);
+    if (b->scope == PROTO_SCOPE_member || core_budget_is_for_each_spender(b)) {
+        core_budget_find_spender(m, org_id, org, b, core_spender_named(b->scope, name), match);
         return;
     }
     begin_match(m, org, b, name, match);
@@ -139,12 +139,20 @@ static bool is_full(const struct core_budget_matches *matches)
     uint32_t binding = 0;
     if (matches->n < CORE_HOLD_COUNTERS)
         return false;
+    if (matches->n == CORE_HOLD_COUNTERS_ALL)
+        return true;
     if (matches->listing)
-        return matches->n == CORE_HOLD_COUNTERS_ALL;
+        return false;
     for (uint32_t i = 0; i < matches->n; i++)
         if (!matches->e[i].replaced)
             binding++;
     return binding == CORE_HOLD_COUNTERS;
+}
+
+/* Returns the number of the member or key that makes the call. */
+static uint32_t spender_of(const struct core_subject *s, uint8_t scope)
+{
+    return scope == PROTO_SCOPE_key ? s->key : s->apikey->user;
 }
 
 /* Only a budget that counts the hold can replace a default for it. Else nothing would limit it. */
@@ -179,9 +187,9 @@ static void add_budget(struct core_machine *m, const struct core_subject *s, uin
         return;
     if (is_full(matches))
         matches->overflow = true;
-    else if (b->scope == PROTO_SCOPE_member)
-        core_budget_find_member(m, &s->org_id, s->org, b, s->apikey->user,
-                                &matches->e[matches->n++]);
+    else if (core_budget_is_for_each_spender(b))
+        core_budget_find_spender(m, &s->org_id, s->org, b, spender_of(s, b->scope),
+                                 &matches->e[matches->n++]);
     else
         core_budget_find(m, &s->org_id, s->org, b, name, &matches->e[matches->n++]);
 }
@@ -225,16 +233,17 @@ static void add_numbered(struct core_machine *m, const struct core_subject *s, u
         add_indexed(m, s, scope, false, subject, no_name, matches);
 }
 
-_Static_assert(CORE_HOLD_COUNTERS + 2 * CORE_BUDGETS_PER_SUBJECT <= CORE_HOLD_COUNTERS_ALL,
-               "all defaults have room");
-
 static void add_replaced(struct core_machine *m, const struct core_subject *s,
                          struct core_budget *b, struct core_budget_matches *matches)
 {
     if (core_machine_level(m) < PROTO_LEVEL_DEFAULTS || matches->listing || !is_due(m, b, matches))
         return;
+    if (matches->n == CORE_HOLD_COUNTERS_ALL) {
+        matches->overflow = true;
+        return;
+    }
     struct core_budget_match *match = &matches->e[matches->n++];
-    core_budget_find_member(m, &s->org_id, s->org, b, s->apikey->user, match);
+    core_budget_find_spender(m, &s->org_id, s->org, b, spender_of(s, b->scope), match);
     match->replaced = true;
 }
 
@@ -246,11 +255,27 @@ static void add_defaults(struct core_machine *m, const struct core_subject *s,
         const uint32_t number = defaults->budget[i];
         struct core_budget *b =
             may_be_replaced ? core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number) : NULL;
-        if (!b || !core_budget_is_replaced(m, &s->org_id, b, s->apikey->user))
+        if (!b || !core_budget_is_replaced(m, &s->org_id, b, spender_of(s, b->scope)))
             add_budget(m, s, number, no_name, matches);
         else
             add_replaced(m, s, b, matches);
     }
+}
+
+static void add_all_defaults(struct core_machine *m, const struct core_subject *s, uint8_t scope,
+                             bool has_own, struct core_budget_matches *matches)
+{
+    const struct core_budget_index *of_team = core_team_defaults(m, &s->org_id, scope, s->team);
+    add_defaults(m, s, of_team, has_own, matches);
+    add_defaults(m, s, core_spender_budgets(m, &s->org_id, scope, 0), has_own || of_team, matches);
+}
+
+static void add_of_key(struct core_machine *m, const struct core_subject *s,
+                       struct core_budget_matches *matches)
+{
+    add_numbered(m, s, PROTO_SCOPE_key, s->key, matches);
+    if (s->org->key_defaults != 0)
+        add_all_defaults(m, s, PROTO_SCOPE_key, may_have_budgets(s, PROTO_SCOPE_key), matches);
 }
 
 static void add_of_member(struct core_machine *m, const struct core_subject *s,
@@ -258,12 +283,10 @@ static void add_of_member(struct core_machine *m, const struct core_subject *s,
 {
     const uint32_t user = s->apikey->user;
     const struct core_user *u = core_user_get(m, &s->org_id, user);
-    const struct core_budget_index *of_team = core_team_defaults(m, &s->org_id, s->team);
     const bool has_own = u && u->budgets > 0;
     if (has_own)
         add_indexed(m, s, PROTO_SCOPE_member, false, user, no_name, matches);
-    add_defaults(m, s, of_team, has_own, matches);
-    add_defaults(m, s, core_member_budgets(m, &s->org_id, 0), has_own || of_team, matches);
+    add_all_defaults(m, s, PROTO_SCOPE_member, has_own, matches);
 }
 
 /* All scopes but `model` and `provider`. */
@@ -273,7 +296,7 @@ static void add_of_caller(struct core_machine *m, const struct core_subject *s,
     add_numbered(m, s, PROTO_SCOPE_org, 0, matches);
     if (s->team != 0)
         add_numbered(m, s, PROTO_SCOPE_team, s->team, matches);
-    add_numbered(m, s, PROTO_SCOPE_key, s->key, matches);
+    add_of_key(m, s, matches);
     add_named(m, s, PROTO_SCOPE_env, s->env, matches);
     add_named(m, s, PROTO_SCOPE_agent, s->agent, matches);
     add_named(m, s, PROTO_SCOPE_customer, s->customer, matches);
@@ -445,7 +468,7 @@ struct proto_str core_budget_instance(const struct core_budget_match *match)
 {
     const struct core_budget *b = match->budget;
     if (core_budget_is_shared(&match->ref) /* the counter is not this caller's */ ||
-        b->scope == PROTO_SCOPE_member)
+        proto_scope_is_numbered(b->scope))
         return no_name;
     return b->wildcard ? match->instance : core_str(b->selector, b->selector_n);
 }
@@ -467,6 +490,7 @@ static enum proto_code refuse(struct core_machine *m, const struct core_budget_m
                               const struct proto_uuid *org, int64_t amount, struct proto_result *r)
 {
     const struct core_budget *b = match->budget;
+    const uint32_t subject = core_budget_subject(b, &match->ref);
     const int64_t limit = core_budget_limit(match);
     const enum proto_code code =
         core_budget_code(amount, limit, core_budget_spent(match), unconfirmed_of(match));
@@ -475,8 +499,8 @@ static enum proto_code refuse(struct core_machine *m, const struct core_budget_m
         .org = *org,
         .budget = match->ref.budget,
         .scope = b->scope,
-        .subject = core_budget_subject(b, &match->ref),
-        .instance = core_name_of(m, org, b->scope, b->subject, core_budget_instance(match)),
+        .subject = subject,
+        .instance = core_name_of(m, org, b->scope, subject, core_budget_instance(match)),
         .shared = core_budget_is_shared(&match->ref),
         .label = core_str(b->label, b->label_n),
         .window = b->window,

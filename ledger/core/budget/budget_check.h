@@ -61,10 +61,10 @@ static inline uint16_t *core_budgets_in_scope(struct core_org *org, unsigned sco
 void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, struct core_budget *b, struct proto_str name,
                       struct core_budget_match *match);
-/* The same for a budget of the scope member. */
-void core_budget_find_member(struct core_machine *m, const struct proto_uuid *org_id,
-                             const struct core_org *org, struct core_budget *b, uint32_t user,
-                             struct core_budget_match *match);
+/* The same for the counter of a member or key (budget_spender.h). */
+void core_budget_find_spender(struct core_machine *m, const struct proto_uuid *org_id,
+                              const struct core_org *org, struct core_budget *b, uint32_t spender,
+                              struct core_budget_match *match);
 /* The same for one counter of a `*` budget. */
 void core_budget_find_instance(struct core_machine *m, const struct proto_uuid *org_id,
                                const struct core_org *org, struct core_budget *b,

@@ -2,13 +2,10 @@
 #include "ledger/core/budget/budget_count.h"
 
 #include "ledger/core/budget/budget_check.h"
-#include "ledger/core/budget/budget_member.h"
 #include "ledger/core/budget/forecast.h"
-#include "ledger/core/budget/lead_raise.h"
 #include "ledger/core/budget/threshold.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/name.h"
-#include "ledger/core/people/user.h"
 #include "proto/message/recount.h"
 
 #include <sys/param.h>
@@ -108,89 +105,5 @@ void core_budget_count(struct core_machine *m, struct core_command *x, struct co
     if (removed > 0) {
         proto_text_put(&x->after, " uncounted=");
         proto_text_money(&x->after, removed);
-    }
-}
-
-/* ---- members ---- */
-/* Raises the member's counter in `to` to that in `from`. Returns whether it was lower. */
-static bool carry(struct core_machine *m, struct core_command *x, uint32_t user,
-                  struct core_budget *from, struct core_budget *to)
-{
-    struct core_budget_match old, new;
-    if (from->window != to->window || !core_budgets_are_alike(from, to))
-        return false;
-    core_budget_find_member(m, &x->org_id, x->org, from, user, &old);
-    core_budget_find_member(m, &x->org_id, x->org, to, user, &new);
-    const int64_t missing = core_budget_spent(&old) - core_budget_spent(&new);
-    if (missing <= 0)
-        return false;
-    struct core_counter *counter = core_budget_use(m, &x->org_id, &new);
-    counter->spent += missing;
-    counter->revision = 0; /* the next reserve looks at its thresholds */
-    return true;
-}
-
-/* Carries the member's spending from each of the defaults to b, or the other way. */
-static void carry_each(struct core_machine *m, struct core_command *x, uint32_t user,
-                       const struct core_budget_index *defaults, struct core_budget *b, bool to_b)
-{
-    for (uint32_t i = 0; defaults && i < defaults->n; i++) {
-        struct core_budget *by_default =
-            core_get_numbered(m, CORE_TABLE_budget, &x->org_id, defaults->budget[i]);
-        if (!by_default)
-            continue;
-        if (!to_b)
-            (void)carry(m, x, user, b, by_default);
-        else if (carry(m, x, user, by_default, b))
-            core_forecast_counts_from(m, b, by_default->since_us);
-    }
-}
-
-static void carry_to_team(struct core_machine *m, struct core_command *x, struct core_budget *b)
-{
-    const struct core_budget_index *of_org = core_member_budgets(m, &x->org_id, 0);
-    const uint32_t users = core_people_get(m, &x->org_id)->users;
-    for (uint32_t user = 1; of_org && user <= users; user++) {
-        const struct core_user *u = core_user_get(m, &x->org_id, user);
-        if (u && u->team == b->team)
-            carry_each(m, x, user, of_org, b, true);
-    }
-}
-
-void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
-                       bool to_own)
-{
-    if (own->scope != PROTO_SCOPE_member)
-        return;
-    if (own->team != 0 && to_own)
-        carry_to_team(m, x, own);
-    if (own->wildcard)
-        return;
-    const struct core_user *u = core_user_get(m, &x->org_id, own->subject);
-    carry_each(m, x, own->subject, core_member_budgets(m, &x->org_id, 0), own, to_own);
-    if (u)
-        carry_each(m, x, own->subject, core_team_defaults(m, &x->org_id, u->team), own, to_own);
-}
-
-void core_budget_change_team(struct core_machine *m, struct core_command *x, uint32_t user,
-                             uint32_t team)
-{
-    struct core_user *u = core_user_get(m, &x->org_id, user);
-    if (!u || u->team == team)
-        return;
-    core_lead_raises_end(m, &x->org_id, user);
-    const struct core_budget_index *of_org = core_member_budgets(m, &x->org_id, 0);
-    const struct core_budget_index *of_old = core_team_defaults(m, &x->org_id, u->team);
-    const struct core_budget_index *of_new = core_team_defaults(m, &x->org_id, team);
-    core_user_set_lead(m, &x->org_id, u, false);
-    u->team = team;
-    core_touch(m, u);
-    for (uint32_t i = 0; of_new && i < of_new->n; i++) {
-        struct core_budget *b =
-            core_get_numbered(m, CORE_TABLE_budget, &x->org_id, of_new->budget[i]);
-        if (!b)
-            continue;
-        carry_each(m, x, user, of_org, b, true);
-        carry_each(m, x, user, of_old, b, true);
     }
 }

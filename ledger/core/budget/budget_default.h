@@ -2,7 +2,7 @@
  * Says when one budget replaces another (F69, F90, F115). A subject's own budget replaces its team's
  * default, which replaces the org's default.
  *
- * A *default* is a `*` budget of the scope member, or a `*` budget of a named scope
+ * A *default* is a `*` budget of the scope member or key, or a `*` budget of a named scope
  * (proto_scope_is_named) that is marked `replaceable`. Any other `*` budget always binds.
  *
  * Only an *alike* budget replaces a default. Two budgets are alike if they apply to the same models,
@@ -13,16 +13,21 @@
  * PROTO_LEVEL_ADDED_CAPS on.
  *
  * A replaced default of a named scope does not count the call. Otherwise two teams with a customer
- * of the same name would use up each other's allowance. For members, see budget_member.h.
+ * of the same name would use up each other's allowance. For members and keys,
+ * see budget_spender.h.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_BUDGET_DEFAULT_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_BUDGET_DEFAULT_H
 
 #include "ledger/core/state.h"
 
+static inline bool core_budget_is_for_each_spender(const struct core_budget *b)
+{
+    return b->wildcard && proto_scope_is_numbered(b->scope);
+}
 static inline bool core_budget_is_default(const struct core_budget *b)
 {
-    return b->replaceable || (b->scope == PROTO_SCOPE_member && b->wildcard);
+    return b->replaceable || core_budget_is_for_each_spender(b);
 }
 
 bool core_budgets_are_alike(const struct core_budget *a, const struct core_budget *b);

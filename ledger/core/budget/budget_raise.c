@@ -7,7 +7,7 @@
 
 #include "ledger/core/budget/budget_check.h"
 #include "ledger/core/budget/budget_mail.h"
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/lead_raise.h"
 #include "ledger/core/handler.h"
 #include "ledger/core/people/user.h"
@@ -29,6 +29,10 @@ static void print_raise(struct proto_text *t, const struct core_budget_match *ma
     }
     proto_text_put(t, "budget=");
     proto_text_uint(t, match->ref.budget);
+    if (match->budget->scope == PROTO_SCOPE_key && match->budget->wildcard) {
+        proto_text_put(t, " key=");
+        proto_text_uint(t, core_budget_subject(match->budget, &match->ref));
+    }
     if (match->instance.n > 0) {
         proto_text_put(t, " name=");
         proto_text_json(t, match->instance);
@@ -58,12 +62,15 @@ static enum proto_code check_subject(struct core_machine *m, const struct core_c
     const struct proto_str name = x->c->body.budget_raise.name;
     if ((b->wildcard != 0) != (name.n > 0))
         return PROTO_MALFORMED;
-    const uint32_t user = b->wildcard ? core_member_named(name) : b->subject;
+    const uint32_t spender = b->wildcard ? core_spender_named(b->scope, name) : b->subject;
     if (is_by_lead(x))
-        return core_lead_raise_check(m, &x->org_id, x->who.leads, b, user);
-    if (core_budget_is_for_each_member(b) && !core_user_live(m, &x->org_id, user))
+        return core_lead_raise_check(m, &x->org_id, x->who.leads, b, spender);
+    if (!core_budget_is_for_each_spender(b) ||
+        core_spender_get(m, &x->org_id, b->scope, spender).is_live)
+        return PROTO_OK;
+    if (b->scope == PROTO_SCOPE_member)
         return PROTO_MEMBER_UNKNOWN;
-    return PROTO_OK;
+    return spender != 0 && spender <= x->org->keys ? PROTO_KEY_REVOKED : PROTO_KEY_UNKNOWN;
 }
 
 static void raise_run(struct core_machine *m, struct core_command *x)

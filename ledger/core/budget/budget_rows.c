@@ -3,7 +3,7 @@
  */
 #include "ledger/core/budget/budget_added.h"
 #include "ledger/core/budget/budget_check.h"
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_picks.h"
 #include "ledger/core/budget/budget_state.h"
 #include "ledger/core/budget/refusing.h"
@@ -21,11 +21,13 @@ static uint32_t asking_user(struct page *p)
     return key ? key->user : 0;
 }
 
-static bool binds_member(struct page *p, const struct core_budget *b, uint32_t user)
+static bool binds_spender(struct page *p, const struct core_budget *b, uint32_t spender)
 {
-    if (b->scope != PROTO_SCOPE_member || b->deleted || user == 0)
+    if (!proto_scope_has_record_defaults(b->scope) || b->deleted || spender == 0)
         return false;
-    return b->wildcard ? !core_budget_is_replaced(p->m, &p->q->org, b, user) : b->subject == user;
+    if (b->wildcard)
+        return !core_budget_is_replaced(p->m, &p->q->org, b, spender);
+    return b->subject == spender;
 }
 
 /* Returns the budgets of the org, a team or a key, or NULL if there are none. */
@@ -36,16 +38,22 @@ static const struct core_budget_index *budgets_of(struct page *p, uint8_t scope,
     return core_get(p->m, &k);
 }
 
-/* Names `b` in a member's row, if it leaves that member less than what the row names so far. */
+/* Returns the member whose budget the row shows, or the key whose counter in a default it shows. */
+static uint32_t spender_in(const struct proto_budget_row *v)
+{
+    return v->key != 0 ? v->key : v->member;
+}
+
+/* Names `b` in a spender's row, if it leaves that spender less than what the row names so far. */
 static void compare_binding(struct page *p, struct core_budget *b, struct proto_budget_row *v)
 {
     struct core_budget_match match;
     struct proto_budget_row other = {0};
     if (!b || b->deleted || b->number == v->budget || !core_budget_is_ceiling(b))
         return;
-    if (b->scope == PROTO_SCOPE_member && !binds_member(p, b, v->member))
+    if (b->scope == v->scope && !binds_spender(p, b, spender_in(v)))
         return;
-    core_budget_find_member(p->m, &p->q->org, p->org, b, v->member, &match);
+    core_budget_find_spender(p->m, &p->q->org, p->org, b, spender_in(v), &match);
     core_budget_state(p, &match, &other);
     if (other.left >= (v->binding != 0 ? v->binding_left : v->left))
         return;
@@ -63,12 +71,13 @@ static void compare_binding(struct page *p, struct core_budget *b, struct proto_
 static void add_binding(struct page *p, struct proto_budget_row *v)
 {
     const struct proto_uuid *org = &p->q->org;
-    const struct core_user *u = core_user_live(p->m, org, v->member);
-    if (!u)
+    const struct core_spender spender = core_spender_get(p->m, org, v->scope, spender_in(v));
+    if (!spender.is_live)
         return;
     const struct core_budget_index *const lists[] = {
-        core_member_budgets(p->m, org, v->member), core_team_defaults(p->m, org, u->team),
-        core_member_budgets(p->m, org, 0), budgets_of(p, PROTO_SCOPE_team, u->team),
+        core_spender_budgets(p->m, org, v->scope, spender_in(v)),
+        core_team_defaults(p->m, org, v->scope, spender.team),
+        core_spender_budgets(p->m, org, v->scope, 0), budgets_of(p, PROTO_SCOPE_team, spender.team),
         budgets_of(p, PROTO_SCOPE_org, 0)};
     for (size_t k = 0; k < sizeof lists / sizeof lists[0]; k++)
         for (uint32_t i = 0; lists[k] && i < lists[k]->n; i++)
@@ -104,21 +113,15 @@ static void fill_row(struct page *p, struct core_budget_match *found, struct pro
                                    .alerts = core_str((const char *)b->alerts, b->alerts_n)};
     if (name.n == 0)
         v->name = core_name_of(p->m, &p->q->org, b->scope, b->subject, v->selector);
-    if (b->scope == PROTO_SCOPE_key) {
-        const struct core_apikey *key =
-            core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, b->subject);
-        v->key_revoked = key && key->revoked;
-    }
+    core_budget_name_spender(p, found, v);
     v->models.n = core_models_of_budget(b, v->models.e);
-    if (b->scope == PROTO_SCOPE_member)
-        v->member = core_budget_subject(b, &found->ref);
     v->address = core_user_address(p->m, &p->q->org, v->member);
     const struct core_user *member = core_user_get(p->m, &p->q->org, v->member);
     if (member)
         v->member_team = core_team_if_live(p->m, &p->q->org, member->team);
     v->team = b->team;
     v->replaceable = b->replaceable;
-    v->may_add = b->may_add != 0;
+    v->may_add = core_budget_may_add(b);
     v->stays_added = core_budget_stays_added(b);
     if (b->team != 0)
         v->team_name = core_page_name(p, PROTO_SCOPE_team, b->team);
@@ -130,7 +133,10 @@ static void fill_row(struct page *p, struct core_budget_match *found, struct pro
         v->written_off = found->counter->written_off;
         v->spent -= v->written_off;
     }
-    if (binds_member(p, b, v->member) && core_machine_level(p->m) >= PROTO_LEVEL_BINDING)
+    /* The holder of a shared key may not see the budgets of its team and org. */
+    const bool tells_binding = v->key == 0 || p->who.role != PROTO_ROLE_key;
+    if (tells_binding && core_machine_level(p->m) >= PROTO_LEVEL_BINDING &&
+        binds_spender(p, b, spender_in(v)))
         add_binding(p, v);
 }
 
@@ -144,22 +150,24 @@ static bool add_row(struct page *p, struct core_budget_match *found, struct prot
     RETURN_ROW(p, budget_row, &v)
 }
 
-/* name, user: whose counter is shown, if the budget has one for each. */
-static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name, uint32_t user)
+/* If the budget has a counter for each, the row shows that of `spender`, or else that of `name`. */
+static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name, uint32_t spender)
 {
     struct core_budget *b = core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, number);
     struct core_budget_match found;
     if (!b)
         return true;
+    if (spender == 0)
+        spender = core_spender_named(b->scope, name);
     if (p->who.role == PROTO_ROLE_key) {
-        user = asking_user(p);
+        spender = b->scope == PROTO_SCOPE_key ? p->who.key : asking_user(p);
         const bool of_this_key = b->scope == PROTO_SCOPE_key && b->subject == p->who.key;
-        if (!of_this_key && !binds_member(p, b, user))
+        if (!of_this_key && !binds_spender(p, b, spender))
             return true;
     }
-    if (b->scope == PROTO_SCOPE_member) {
-        core_budget_find_member(p->m, &p->q->org, p->org, b, user, &found);
-        return add_row(p, &found, core_str("", 0), !b->wildcard || user != 0);
+    if (b->scope == PROTO_SCOPE_member || core_budget_is_for_each_spender(b)) {
+        core_budget_find_spender(p->m, &p->q->org, p->org, b, spender, &found);
+        return add_row(p, &found, core_str("", 0), !b->wildcard || spender != 0);
     }
     core_budget_find(p->m, &p->q->org, p->org, b, name, &found);
     return add_row(p, &found, name, !b->wildcard || name.n > 0);
@@ -175,7 +183,7 @@ static void list_binding(struct page *p, const struct core_budget_index *index, 
     for (uint32_t i = 0; index && i < index->n; i++) {
         const struct core_budget *b =
             core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, index->budget[i]);
-        if (b && binds_member(p, b, user))
+        if (b && binds_spender(p, b, user))
             (void)budget_row_of(p, b->number, core_str("", 0), user);
     }
 }
@@ -186,11 +194,11 @@ static bool list_of_member(struct page *p, uint32_t user)
     enum { ROWS_MAX = 3 * CORE_BUDGETS_PER_SUBJECT, BYTES_MAX = ROWS_MAX * CORE_ROW_MAX };
     if (p->n + ROWS_MAX > PROTO_ANSWER_ROWS || p->rows.n + BYTES_MAX > p->rows.cap)
         return false;
-    list_binding(p, core_member_budgets(p->m, &p->q->org, user), user);
+    list_binding(p, core_spender_budgets(p->m, &p->q->org, PROTO_SCOPE_member, user), user);
     const struct core_user *u = core_user_get(p->m, &p->q->org, user);
     if (u)
-        list_binding(p, core_team_defaults(p->m, &p->q->org, u->team), user);
-    list_binding(p, core_member_budgets(p->m, &p->q->org, 0), user);
+        list_binding(p, core_team_defaults(p->m, &p->q->org, PROTO_SCOPE_member, u->team), user);
+    list_binding(p, core_spender_budgets(p->m, &p->q->org, PROTO_SCOPE_member, 0), user);
     return true;
 }
 
@@ -261,7 +269,7 @@ const struct core_reader core_read_budgets = {.rows = read_budgets};
 
 static void read_budget(struct page *p)
 {
-    (void)budget_row_of(p, p->q->of, p->q->name, core_member_named(p->q->name));
+    (void)budget_row_of(p, p->q->of, p->q->name, 0);
     if (p->n == 0)
         p->code = PROTO_BUDGET_UNKNOWN;
 }

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/budget/budget_state.h"
 
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_raise.h"
 #include "ledger/core/budget/forecast.h"
 #include "ledger/core/budget/refusing.h"
 #include "ledger/core/child/aside.h"
+#include "ledger/core/name.h"
 #include "ledger/core/people/user.h"
 #include "proto/message/budget_state.h"
 
@@ -60,17 +61,41 @@ static uint8_t state_of(const struct proto_budget_row *row)
     return PROTO_BUDGET_STATE_unknown;
 }
 
-/* Returns whether the counter still limits calls. A member's counter outlasts that if the member
- * leaves, or gets a budget of their own. */
+/* Returns whether the counter still limits calls. A spender's counter outlasts that if the member
+ * leaves, the key is revoked, or another budget replaces the default. */
 static bool binds(struct page *p, const struct core_budget_match *match)
 {
     const struct core_budget *b = match->budget;
-    if (b->scope != PROTO_SCOPE_member)
+    if (!proto_scope_has_record_defaults(b->scope))
         return true;
-    const uint32_t user = core_budget_subject(b, &match->ref);
-    if (core_user_live(p->m, &p->q->org, user) == NULL)
+    const uint32_t spender = core_budget_subject(b, &match->ref);
+    if (!core_spender_get(p->m, &p->q->org, b->scope, spender).is_live)
         return false;
-    return !b->wildcard || !core_budget_is_replaced(p->m, &p->q->org, b, user);
+    return !b->wildcard || !core_budget_is_replaced(p->m, &p->q->org, b, spender);
+}
+
+static uint32_t replacing(struct page *p, const struct core_budget_match *match)
+{
+    const struct core_budget *b = match->budget;
+    if (!core_budget_is_for_each_spender(b))
+        return core_budget_replacing_for_name(p->m, &p->q->org, b, match->instance);
+    return core_budget_replacing_for_spender(p->m, &p->q->org, b,
+                                             core_budget_subject(b, &match->ref));
+}
+
+void core_budget_name_spender(struct page *p, const struct core_budget_match *match,
+                              struct proto_budget_row *row)
+{
+    const struct core_budget *b = match->budget;
+    const uint32_t spender = core_budget_subject(b, &match->ref);
+    if (b->scope == PROTO_SCOPE_member)
+        row->member = spender;
+    if (b->scope != PROTO_SCOPE_key || spender == 0)
+        return;
+    row->key_revoked = !core_spender_get(p->m, &p->q->org, b->scope, spender).is_live;
+    row->name = core_name_of(p->m, &p->q->org, b->scope, spender, core_str("", 0));
+    if (b->wildcard)
+        row->key = spender;
 }
 
 void core_budget_state(struct page *p, struct core_budget_match *match,
@@ -81,8 +106,7 @@ void core_budget_state(struct page *p, struct core_budget_match *match,
     add_amounts(match, row);
     if (match->budget->deleted || row->key_revoked)
         return;
-    row->replaced_by =
-        core_budget_replacing_for_name(p->m, &p->q->org, match->budget, match->instance);
+    row->replaced_by = replacing(p, match);
     if (row->replaced_by != 0)
         return;
     const bool applies = binds(p, match);
@@ -93,16 +117,17 @@ void core_budget_state(struct page *p, struct core_budget_match *match,
         row->state = state_of(row);
 }
 
-/* ---- budgets for each member or name ---- */
+/* ---- budgets for each spender or name ---- */
 
-/* Adds one member or name to the row `each`. Returns since when its calls are refused, or 0. */
+/* Adds one spender or name to the row `each`. Returns since when its calls are refused, or 0. */
 static int64_t compare(struct page *p, struct core_budget_match *match,
                        struct proto_budget_row *each)
 {
-    struct proto_budget_row one = {.name = match->instance,
-                                   .member = core_budget_subject(match->budget, &match->ref)};
-    if (!core_sight_covers_subject(p->m, &p->q->org, p->sight, match->budget->scope, one.member))
+    struct proto_budget_row one = {.name = match->instance};
+    const uint32_t subject = core_budget_subject(match->budget, &match->ref);
+    if (!core_sight_covers_subject(p->m, &p->q->org, p->sight, match->budget->scope, subject))
         return 0;
+    core_budget_name_spender(p, match, &one);
     core_budget_state(p, match, &one);
     proto_budget_add_subject(each, &one);
     return one.refusing_since_us;
@@ -118,16 +143,19 @@ static void compare_refused(struct page *p, struct core_budget *b, struct proto_
             row->refusing_count++;
 }
 
-static void compare_members(struct page *p, struct core_budget *b, struct proto_budget_row *row)
+/* A list must not slow down as customers sign up, so many keys are not compared at all. */
+static void compare_spenders(struct page *p, struct core_budget *b, struct proto_budget_row *row)
 {
-    const uint32_t users = core_people_get(p->m, &p->q->org)->users;
-    for (uint32_t user = 1; user <= users && user <= CORE_MEMBERS_COMPARED; user++) {
+    const uint32_t last = core_spender_last(p->m, &p->q->org, b->scope);
+    row->compared_all = last <= CORE_MEMBERS_COMPARED;
+    if (b->scope == PROTO_SCOPE_key && !row->compared_all)
+        return;
+    for (uint32_t spender = 1; spender <= last && spender <= CORE_MEMBERS_COMPARED; spender++) {
         struct core_budget_match match;
-        core_budget_find_member(p->m, &p->q->org, p->org, b, user, &match);
+        core_budget_find_spender(p->m, &p->q->org, p->org, b, spender, &match);
         if (match.counter != NULL)
             (void)compare(p, &match, row);
     }
-    row->compared_all = users <= CORE_MEMBERS_COMPARED;
     row->fullest_address = core_user_address(p->m, &p->q->org, row->fullest_member);
 }
 
@@ -135,8 +163,8 @@ void core_budget_state_of_each(struct page *p, struct core_budget *b, struct pro
 {
     row->state = PROTO_BUDGET_STATE_unused;
     compare_refused(p, b, row);
-    if (b->scope == PROTO_SCOPE_member)
-        compare_members(p, b, row);
+    if (core_budget_is_for_each_spender(b))
+        compare_spenders(p, b, row);
     if (row->state == PROTO_BUDGET_STATE_unused && !row->compared_all)
         row->state = PROTO_BUDGET_STATE_unknown;
 }

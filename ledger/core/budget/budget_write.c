@@ -2,9 +2,10 @@
 #include "ledger/core/budget/budget_write.h"
 
 #include "ledger/core/budget/budget_added.h"
+#include "ledger/core/budget/budget_carry.h"
 #include "ledger/core/budget/budget_check.h"
 #include "ledger/core/budget/budget_count.h"
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_raise.h"
 #include "ledger/core/budget/counter.h"
 #include "ledger/core/budget/lead_raise.h"
@@ -181,6 +182,8 @@ static void count_in_scope(struct core_machine *m, struct core_command *x,
                            const struct core_budget *b, int more)
 {
     uint16_t *count = core_budgets_in_scope(x->org, b->scope);
+    if (b->scope == PROTO_SCOPE_key && b->wildcard)
+        count = &x->org->key_defaults;
     if (count)
         add_to_count(count, more);
     if (b->scope != PROTO_SCOPE_member)
@@ -333,8 +336,8 @@ static bool is_for_each_name(const struct core_machine *m, const struct core_bud
            core_machine_level(m) >= PROTO_LEVEL_REPLACEABLE;
 }
 
-/* The same goes for the team. It ends when the budget ceases to be a default for members, or to be
- * for each name. */
+/* The same goes for the team. It ends when the budget ceases to be a default for members or for
+ * keys, or to be for each name. */
 static enum proto_code fill_team(const struct core_machine *m, const struct core_budget *old,
                                  struct core_budget *b, const struct proto_budget_put *c)
 {
@@ -343,9 +346,9 @@ static enum proto_code fill_team(const struct core_machine *m, const struct core
                       : c->team != 0;
     if (is_given)
         b->team = c->team;
-    else if (old && old->scope == PROTO_SCOPE_member && b->scope != PROTO_SCOPE_member)
+    else if (old && proto_scope_is_numbered(old->scope) && b->scope != old->scope)
         b->team = 0;
-    if (core_budget_is_for_each_member(b) || is_for_each_name(m, b))
+    if (core_budget_is_for_each_spender(b) || is_for_each_name(m, b))
         return PROTO_OK;
     b->team = 0;
     return core_valid_if(c->team == 0);
@@ -377,7 +380,7 @@ enum proto_code core_budget_scope_check(struct core_machine *m, const struct pro
         const struct core_team *t = core_get_numbered(m, CORE_TABLE_team, org, subject);
         return t && !t->deleted ? PROTO_OK : PROTO_TEAM_UNKNOWN;
     }
-    if (scope == PROTO_SCOPE_key)
+    if (scope == PROTO_SCOPE_key && subject != 0)
         return core_get_numbered(m, CORE_TABLE_key, org, subject) ? PROTO_OK : PROTO_KEY_UNKNOWN;
     if (scope == PROTO_SCOPE_member && subject != 0)
         return core_user_live(m, org, subject) ? PROTO_OK : PROTO_MEMBER_UNKNOWN;
@@ -512,6 +515,15 @@ static void change_window(struct core_machine *m, const struct core_command *x,
     core_touch(m, counter);
 }
 
+/* A team's default takes spending over by a walk through all spenders. A new limit needs no walk,
+ * because the default has counted the same calls as the org's default since the last one. */
+static bool counts_as_before(const struct core_machine *m, const struct core_budget *before,
+                             const struct core_budget *b)
+{
+    return core_machine_level(m) >= PROTO_LEVEL_KEY_DEFAULTS && b->team != 0 &&
+           before->window == b->window && core_budgets_are_alike(before, b);
+}
+
 static void store(struct core_machine *m, struct core_command *x, struct core_budget *old,
                   struct core_budget *b)
 {
@@ -552,7 +564,7 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
     if (!same)
         index_add(m, x, old);
     index_limit(m, x, old, counted != NULL);
-    if (carries)
+    if (carries && (!same || !counts_as_before(m, &before, old)))
         core_budget_carry(m, x, old, true);
     if (before.number != 0)
         core_lead_raises_review(m, &x->org_id, &before);

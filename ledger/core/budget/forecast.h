@@ -17,7 +17,7 @@
  * - It moves back to the org's created_us when the command budget_put adds spending from before the
  *   budget existed (the field `counted`).
  * - When a member's own budget takes over the member's spending from a default budget
- *   (budget_member.h), since_us moves back to that of the default, if that is earlier.
+ *   (budget_spender.h), since_us moves back to that of the default, if that is earlier.
  *
  * After a change of the window, the counters keep the start of the old one as their name. If they
  * have been recounted since, they count from recounted_us.

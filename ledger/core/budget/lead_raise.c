@@ -2,7 +2,7 @@
 #include "ledger/core/budget/lead_raise.h"
 
 #include "ledger/core/budget/budget_check.h"
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_raise.h"
 #include "ledger/core/people/user.h"
 
@@ -59,7 +59,7 @@ static void end_listed(struct core_machine *m, const struct proto_uuid *org,
         if (!b || check_cover(m, org, team, b) == PROTO_OK)
             continue;
         struct core_budget_match match;
-        core_budget_find_member(m, org, core_org_get(m, org), b, user, &match);
+        core_budget_find_spender(m, org, core_org_get(m, org), b, user, &match);
         struct core_counter *c = match.counter;
         if (core_counter_raised(b, c) == 0 || c->raised_by_lead == 0)
             continue;
@@ -77,9 +77,9 @@ static void end_uncovered(struct core_machine *m, const struct proto_uuid *org, 
     if (!u || u->team == 0)
         return;
     const uint32_t team = leaves_team ? 0 : u->team;
-    end_listed(m, org, core_member_budgets(m, org, user), user, team);
-    end_listed(m, org, core_team_defaults(m, org, u->team), user, team);
-    end_listed(m, org, core_member_budgets(m, org, 0), user, team);
+    end_listed(m, org, core_spender_budgets(m, org, PROTO_SCOPE_member, user), user, team);
+    end_listed(m, org, core_team_defaults(m, org, PROTO_SCOPE_member, u->team), user, team);
+    end_listed(m, org, core_spender_budgets(m, org, PROTO_SCOPE_member, 0), user, team);
 }
 
 void core_lead_raises_end(struct core_machine *m, const struct proto_uuid *org, uint32_t user)

@@ -4,7 +4,7 @@
 #include "ledger/core/alert.h"
 #include "ledger/core/budget/budget_check.h"
 #include "ledger/core/budget/budget_mail.h"
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_model.h"
 #include "ledger/core/budget/budget_raise.h"
 #include "ledger/core/budget/forecast.h"
@@ -94,8 +94,10 @@ static unsigned note(const struct core_budget *b, struct core_counter *c, bool r
 static struct proto_str name_of(struct core_machine *m, const struct proto_uuid *org_id,
                                 const struct core_budget *b, const struct core_counter_ref *ref)
 {
+    if (proto_scope_is_numbered(b->scope))
+        return core_name_of(m, org_id, b->scope, core_budget_subject(b, ref), core_str("", 0));
     if (!b->wildcard)
-        return core_name_of(m, org_id, b->scope, b->subject, core_str(b->selector, b->selector_n));
+        return core_str(b->selector, b->selector_n);
     const struct core_name *name = core_name_get(m, org_id, &ref->instance);
     return name ? core_str(name->text, name->text_n) : core_str("", 0); /* the shared counter */
 }
@@ -140,11 +142,11 @@ static void write_alert(struct core_machine *m, const struct proto_uuid *org_id,
 
 /* ---- the member's own mails ---- */
 static bool may_mail(struct core_machine *m, const struct proto_uuid *org_id,
-                     const struct core_budget *b)
+                     const struct core_budget *b, const struct core_counter_ref *ref)
 {
     if (b->scope == PROTO_SCOPE_member)
         return core_machine_level(m) >= PROTO_LEVEL_ATTENTION;
-    return core_budget_key_owner(m, org_id, b) != 0;
+    return core_budget_key_owner(m, org_id, b, ref) != 0;
 }
 
 static struct core_alert as_mail(struct core_alert a, bool refused)
@@ -186,7 +188,7 @@ static bool budget_of(struct core_machine *m, const struct proto_uuid *org_id,
     if (!found || found->deleted || found->generation != ref->generation || core_is_pool(ref) ||
         core_budget_window(m, org, found).start_us != ref->start_us)
         return false;
-    if (core_budget_is_for_each_member(found) && core_machine_level(m) >= PROTO_LEVEL_DEFAULTS &&
+    if (core_budget_is_for_each_spender(found) && core_machine_level(m) >= PROTO_LEVEL_DEFAULTS &&
         core_budget_is_replaced(m, org_id, found, core_budget_subject(found, ref)))
         return false;
     *b = *found;
@@ -251,7 +253,7 @@ void core_threshold_look(struct core_machine *m, const struct proto_uuid *org_id
         write_alert(m, org_id, org, &b, ref, c, due, NULL);
     if (is_watched(&b, c))
         look_ahead(m, org_id, org, &b, ref, c);
-    if (may_mail(m, org_id, &b)) {
+    if (may_mail(m, org_id, &b, ref)) {
         const struct core_alert a = as_mail(alert_of(m, org_id, org, &b, ref, c), false);
         core_budget_mail(m, org_id, org, c, &a);
         await_mail(&b, c);
@@ -264,14 +266,14 @@ void core_threshold_refused(struct core_machine *m, struct core_command *x,
     struct core_budget b;
     if (!budget_of(m, &x->org_id, x->org, ref, c, &b))
         return;
-    if (may_mail(m, &x->org_id, &b) && !x->org->refusal_mail)
+    if (may_mail(m, &x->org_id, &b, ref) && !x->org->refusal_mail)
         mail_refusal(m, x, &b, ref, c);
     struct core_counter noted = *c;
     const unsigned due = note(&b, &noted, true);
     if (due == 0 || core_trial_ends(x))
         return;
     *c = noted;
-    if (may_mail(m, &x->org_id, &b))
+    if (may_mail(m, &x->org_id, &b, ref))
         await_mail(&b, c);
     if (is_watched(&b, c))
         c->alert_at = 1;

@@ -3,7 +3,7 @@
  */
 #include "ledger/core/child/aside.h"
 
-#include "ledger/core/budget/budget_member.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/calendar.h"
 
 static void key_of(struct core_key *k, const struct proto_uuid *org_id, uint8_t scope,

@@ -6,7 +6,7 @@
 
 #include "ledger/core/access.h"
 #include "ledger/core/apikey.h"
-#include "ledger/core/budget/budget_count.h"
+#include "ledger/core/budget/budget_carry.h"
 #include "ledger/core/budget/budget_write.h"
 #include "ledger/core/budget/lead_raise.h"
 #include "ledger/core/key_block.h"
