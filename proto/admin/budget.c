@@ -35,6 +35,7 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(budget_row, key_revoked, SWITCH),
     ADMIN_SPARSE(budget_row, models, MODELS),
     ADMIN(budget_row, "member", member, NUMBER, NULL, .detail = true, .sparse = true),
+    ADMIN(budget_row, "key", key, NUMBER, NULL, .detail = true, .sparse = true),
     ADMIN(budget_row, "email", address, SEALED, NULL, .sparse = true),
     ADMIN_SPARSE(budget_row, forecast, MONEY),
     ADMIN(budget_row, "outlook", outlook, NAMED, NULL, .sparse = true,
@@ -72,31 +73,35 @@ static bool keeps(yyjson_mut_val *request, yyjson_mut_val *budget)
     ADMIN_ASIDE("member", MEMBER,                                                                  \
                 "select a member instead of a name, if the budget is a member default")
 
-/* The ledger takes a member's number as the name. A customer's name can be an address, too. So the
- * budget's scope decides what `name` is. */
+/* The ledger takes the number of a member or key as the name. A customer's name can look like an
+ * address or a label, too. So the budget's scope decides what `name` is. */
 static bool read_whose(struct admin_reader *r, uint32_t budget, struct proto_str *name)
 {
     const bool of_member = admin_member(r, "member") != NULL;
-    const struct admin_field f = {.name = of_member ? "member" : "name", .kind = ADMIN_MEMBER};
+    struct admin_field f = {.name = of_member ? "member" : "name", .kind = ADMIN_MEMBER};
     struct proto_budget_row b;
-    uint32_t member = 0;
+    uint32_t spender = 0;
     char number[16];
     if (of_member && name->n > 0)
         return admin_refuse(r, "member", " contradicts the name");
-    if (of_member && !admin_read_member(r, &f, &member))
+    if (of_member && !admin_read_member(r, &f, &spender))
         return false;
-    if (!r->find || !(of_member || (name->n > 0 && memchr(name->p, '@', name->n))))
+    if (!r->find || (!of_member && name->n == 0))
         return true;
     if (!r->budget(r->ctx, budget, &b))
         return false;
-    if (!of_member && b.scope != PROTO_SCOPE_member)
+    const bool is_address = b.scope == PROTO_SCOPE_member && name->n > 0 &&
+                            memchr(name->p, '@', name->n);
+    if (!of_member && b.scope == PROTO_SCOPE_key && b.subject == 0)
+        f.kind = ADMIN_KEY;
+    else if (!of_member && !is_address)
         return true;
-    if (b.scope != PROTO_SCOPE_member || b.subject != 0)
+    else if (b.scope != PROTO_SCOPE_member || b.subject != 0)
         return admin_refuse(r, f.name,
                             " is only for a budget of the scope member with the subject *");
-    if (!of_member && !admin_read_member(r, &f, &member))
+    if (!of_member && !admin_read_member(r, &f, &spender))
         return false;
-    (void)snprintf(number, sizeof number, "%u", (unsigned)member);
+    (void)snprintf(number, sizeof number, "%u", (unsigned)spender);
     return admin_keep(r, number, strlen(number), name);
 }
 
@@ -115,7 +120,7 @@ static bool complete_raise(struct admin_reader *r, void *body)
 static const struct admin_field show[] = {
     WHICH(query_head, of),
     ADMIN(query_head, "name", name, TEXT,
-          "the name to show, if the budget has a separate counter per name", .min = 1),
+          "the name or key to show, if the budget has a counter for each", .min = 1),
     WHOSE,
     {0}};
 
@@ -125,8 +130,7 @@ static const struct admin_field raise[] = {
           "the amount to add to the limit; replaces any earlier raise, and 0 removes it",
           .must = true),
     ADMIN(budget_raise, "name", name, TEXT,
-          "the name to raise the limit for, if the budget has a separate counter per name",
-          .min = 1),
+          "the name or key to raise the limit for, if the budget has a counter for each", .min = 1),
     WHOSE,
     ADMIN_REASON(budget_raise),
     {0}};

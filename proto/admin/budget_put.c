@@ -23,7 +23,7 @@ const struct admin_field admin_budget_put[] = {
           "what the budget applies to (default with a template: org)", .name_of = proto_scope_name,
           .words = ADMIN_WORDS(PROTO_SCOPES)),
     ADMIN_ASIDE("subject", SUBJECT,
-                "the team, key, member or name; * gives each member or name a separate counter"),
+                "the team, key, member or name; * gives each key, member or name its own counter"),
     ADMIN(budget_put, "window", window, NAMED,
           "how often the counter resets to zero (default:\tmonthly)", .name_of = proto_window_name,
           .words = ADMIN_WORDS(PROTO_WINDOWS)),
@@ -60,8 +60,8 @@ const struct admin_field admin_budget_put[] = {
           "with subject *: apply the budget only to this team's keys or members; not for the "
           "scopes model and provider"),
     ADMIN(budget_put, "default", replaceable, SWITCH,
-          "with subject * and scope customer, user, agent, env or session: a name's own budget, or "
-          "its team's, replaces this one (default:\tno, calls must fit both)"),
+          "with subject *: a subject's own budget, or its team's, replaces this one; always so for "
+          "keys and members, never for models and providers (default:\tno, calls must fit both)"),
     ADMIN_UPDATE("update the existing budget with this label, or else with this subject and "
                  "window, if there is one"),
     {0}};
@@ -197,21 +197,25 @@ bool admin_check_patterns(struct admin_reader *r, const char *noun, uint32_t n,
                         (unsigned)bytes - 1, noun, PROTO_PATTERNS_BYTES - 1);
 }
 
-static bool check_default(struct admin_reader *r, const struct proto_budget_put *b,
-                          bool was_for_each)
+/* A budget for each key or member is a default without the mark, so the mark is not sent. */
+static bool read_default(struct admin_reader *r, struct proto_budget_put *b, bool was_for_each)
 {
-    const bool each = r->given & BIT(selector) ? is_star(b->selector) : was_for_each;
-    const bool each_name = each && proto_scope_is_named(b->scope);
-    const bool each_member = each && b->scope == PROTO_SCOPE_member;
-    if (admin_member(r, "team") && !each_name && !each_member)
+    const bool is_for_each = r->given & BIT(selector) ? is_star(b->selector) : was_for_each;
+    const bool may_be_default = is_for_each && proto_scope_has_defaults(b->scope);
+    if (admin_member(r, "team") && !may_be_default)
         return admin_refuse(r, "team",
-                            " is only for the scope member, customer, user, agent, env or session "
-                            "with the subject *. For what a team spends together, use the scope "
-                            "team");
-    return !b->replaceable || each_name ||
-           admin_refuse(r, "default",
-                        " is only for the scope customer, user, agent, env or session with the "
-                        "subject *. A budget for each member is always a default");
+                            " needs the subject *, and is not for models or providers. For what a "
+                            "team spends together, use the scope team");
+    if (b->replaceable && !may_be_default)
+        return admin_refuse(r, "default",
+                            " needs the subject *, and is not for models or providers");
+    if (!may_be_default || !proto_scope_has_record_defaults(b->scope))
+        return true;
+    if (admin_member(r, "default") && !b->replaceable)
+        return admin_refuse(r, "default", ": a budget for each %s is always a default",
+                            proto_scope_name(b->scope));
+    b->replaceable = false;
+    return true;
 }
 
 /* A budget that has a counter for each name may have thousands of them: it tells less. */
@@ -253,7 +257,7 @@ bool admin_budget_complete(struct admin_reader *r, void *body)
     if (!admin_member(r, "soft_limit"))
         scale_soft_limit(r, former_limit, b);
     if (!read_soft_limit(r, b) || !check_mode(r, b) || !read_subject(r, former_scope, b) ||
-        !check_default(r, b, was_for_each))
+        !read_default(r, b, was_for_each))
         return false;
     if (b->budget == 0 && !(r->given & BIT(alerts)))
         b->alerts = usual_alerts(b);

@@ -12,6 +12,13 @@ bool admin_budget_is_for_each(const struct proto_budget_row *b)
     return proto_str_is(b->selector, "*");
 }
 
+uint32_t admin_budget_spender(const struct proto_budget_row *b)
+{
+    if (b->scope != PROTO_SCOPE_key)
+        return b->member;
+    return b->subject != 0 ? b->subject : b->key;
+}
+
 bool admin_budget_refuses(const struct proto_budget_row *b)
 {
     return b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT;
@@ -81,7 +88,8 @@ bool admin_budget_is_narrower(const struct proto_budget_row *own,
 bool admin_budget_refines(const struct proto_budget_row *own,
                           const struct proto_budget_row *by_default)
 {
-    const bool is_default = by_default->replaceable || by_default->scope == PROTO_SCOPE_member;
+    const bool is_default =
+        by_default->replaceable || proto_scope_has_record_defaults(by_default->scope);
     return is_default && !own->deleted && !by_default->deleted &&
            admin_budget_is_narrower(own, by_default) && admin_budgets_are_alike(own, by_default);
 }

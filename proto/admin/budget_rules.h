@@ -10,6 +10,8 @@
 
 /* Returns whether the budget has a counter for each member or name. */
 bool admin_budget_is_for_each(const struct proto_budget_row *b);
+/* Returns the member or key whose budget or counter the row shows, or 0. */
+uint32_t admin_budget_spender(const struct proto_budget_row *b);
 /* Returns whether the budget refuses calls at some limit. */
 bool admin_budget_refuses(const struct proto_budget_row *b);
 bool admin_budgets_share_subject(const struct proto_budget_row *a,

@@ -13,6 +13,7 @@ const struct admin_field admin_budget_state_fields[] = {
     ADMIN_COLUMN(budget_row, refusing_more, SWITCH),
     ADMIN_COLUMN(budget_row, fullest_name, TEXT),
     ADMIN_COLUMN(budget_row, fullest_member, NUMBER),
+    ADMIN_COLUMN(budget_row, fullest_key, NUMBER),
     ADMIN(budget_row, "fullest_email", fullest_address, SEALED, NULL),
     ADMIN_COLUMN(budget_row, fullest_spent, MONEY),
     ADMIN_COLUMN(budget_row, fullest_limit, MONEY),

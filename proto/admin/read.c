@@ -305,7 +305,10 @@ static bool read_named(struct admin_reader *r, enum admin_kind kind, yyjson_mut_
 static bool read_subject(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
                          struct proto_str s, struct admin_subject *to)
 {
-    switch (r->find ? to->scope : 0) { /* 0: the scope is not known yet */
+    const unsigned scope = r->find ? to->scope : 0; /* 0: the scope is not known yet */
+    if (proto_scope_has_record_defaults(scope) && is_one_of("*", s))
+        return read_text(r, f, v, proto_str_of("*"), &to->selector);
+    switch (scope) {
     case PROTO_SCOPE_org:
         return expect(r, "nothing, as the scope is org");
     case PROTO_SCOPE_team:
@@ -313,8 +316,7 @@ static bool read_subject(struct admin_reader *r, const struct admin_field *f, yy
     case PROTO_SCOPE_key:
         return read_named(r, ADMIN_KEY, v, s, &to->subject);
     case PROTO_SCOPE_member:
-        return is_one_of("*", s) ? read_text(r, f, v, proto_str_of("*"), &to->selector)
-                                 : read_named(r, ADMIN_MEMBER, v, s, &to->subject);
+        return read_named(r, ADMIN_MEMBER, v, s, &to->subject);
     default:
         return (!r->find && yyjson_mut_is_uint(v)) || read_text(r, f, v, s, &to->selector);
     }

@@ -372,7 +372,7 @@ PROTO_DECLARE(customer_row)
  * written_off: the room that write-offs have used up. It is part of neither `spent` nor `left`.
  * team, replaceable: as in budget_put. replaced_by: the budget that replaces this one for the subject.
  * binding: in a member's row, another budget on all models that leaves this member less; 0: none.
- * member_team: the team that `member` is in now. may_add: see ledger/core/budget/budget_default.h.
+ * member_team: the member's or key's team now. may_add: see ledger/core/budget/budget_default.h.
  * stays_added: see budget_default.h. key: whose counter it is, in a default for keys. `name` is then
  * the key's label. The query `budget` takes a key's number in decimal as the name. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \

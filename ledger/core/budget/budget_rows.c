@@ -116,9 +116,11 @@ static void fill_row(struct page *p, struct core_budget_match *found, struct pro
     core_budget_name_spender(p, found, v);
     v->models.n = core_models_of_budget(b, v->models.e);
     v->address = core_user_address(p->m, &p->q->org, v->member);
-    const struct core_user *member = core_user_get(p->m, &p->q->org, v->member);
-    if (member)
-        v->member_team = core_team_if_live(p->m, &p->q->org, member->team);
+    if (proto_scope_has_record_defaults(b->scope)) {
+        const struct core_spender spender =
+            core_spender_get(p->m, &p->q->org, b->scope, core_budget_subject(b, &found->ref));
+        v->member_team = core_team_if_live(p->m, &p->q->org, spender.team);
+    }
     v->team = b->team;
     v->replaceable = b->replaceable;
     v->may_add = core_budget_may_add(b);

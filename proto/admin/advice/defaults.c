@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
- * After `budget put` for members or names: the defaults that the budget replaces or is added to, the
+ * After `budget put` for members, keys or names: the defaults that the budget replaces or is added to, the
  * budgets that replace it, and `*` budgets that keep a narrower one from reaching its limit.
  */
 #include "proto/admin/advice/state.h"
 
 #include "proto/admin/preview/hook.h"
+#include "proto/message/hint.h"
 #include "proto/rules/budget_default.h"
 #include "proto/text/printed.h"
 
 #include <stdlib.h>
 
-enum stage { BEGINS, MEMBER, BUDGETS };
+enum stage { BEGINS, SPENDER, BUDGETS };
 
 static bool note_team(struct admin_advice *a, const union admin_row *row)
 {
-    a->defaults.team = row->members.team;
+    a->defaults.team = a->budget.scope == PROTO_SCOPE_key ? row->keys.team : row->members.team;
     return false;
 }
 
@@ -109,7 +110,7 @@ static void tell_narrower(struct admin_advice *a)
     if (d->replacing > 0)
         advice_say(a, a->out,
                    "this default does not bind %s %s whose own budget replaces it: %u %s",
-                   a->budget.scope == PROTO_SCOPE_member ? "a" : "any", scope, d->replacing,
+                   proto_scope_is_numbered(a->budget.scope) ? "a" : "any", scope, d->replacing,
                    d->replacing == 1 ? "budget does" : "budgets do");
 }
 
@@ -147,7 +148,7 @@ static bool is_replaced_anyway(const struct admin_advice *a,
     const struct proto_budget_row *b;
     for (size_t i = 0; (b = related_at(a, i)) != NULL; i++)
         if (admin_budget_replaces(b, by_default) &&
-            (b->scope == PROTO_SCOPE_member || admin_budgets_share_subject(b, &a->budget)))
+            (proto_scope_is_numbered(b->scope) || admin_budgets_share_subject(b, &a->budget)))
             return true;
     return false;
 }
@@ -232,7 +233,7 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
         a->defaults.capped++;
     note_narrower(a, b);
     const bool is_of_other_team =
-        b->scope == PROTO_SCOPE_member && b->team != 0 && b->team != a->defaults.team;
+        proto_scope_is_numbered(b->scope) && b->team != 0 && b->team != a->defaults.team;
     if ((admin_budget_refines(put, b) && !is_of_other_team) ||
         (is_alike && admin_budgets_share_subject(put, b)))
         return keep(a, b);
@@ -246,10 +247,12 @@ bool advice_defaults(struct admin_advice *a)
         return true;
     /* In a dry run, the subject of an invited person's budget is the invitation's number. */
     if (a->stage == BEGINS && a->budget.subject != 0 && !(put->invited && a->task->dry_run)) {
-        const struct proto_query member = {
+        struct proto_query spender = {
             .head = {.kind = PROTO_QUERY_members, .of = a->budget.subject}};
-        a->stage = MEMBER;
-        return advice_ask(a, &member, note_team);
+        if (a->budget.scope == PROTO_SCOPE_key)
+            spender.head = proto_query_numbered(PROTO_QUERY_keys, a->budget.subject);
+        a->stage = SPENDER;
+        return advice_ask(a, &spender, note_team);
     }
     if (a->stage != BUDGETS) {
         a->stage = BUDGETS;
@@ -265,7 +268,7 @@ bool advice_defaults(struct admin_advice *a)
         tell_capping(a);
     if (put->invited)
         advice_say(a, a->out, "this person is invited, and has this budget from the first call on");
-    if (proto_scope_is_numbered(a->budget.scope) && put->budget == 0)
+    if (a->budget.scope == PROTO_SCOPE_member && put->budget == 0)
         advice_say(a, a->out,
                    "it counts calls with personal keys only; shared keys are not limited by it");
     return true;
