@@ -8,6 +8,7 @@
 #include "edge/litellm/job.h"
 #include "proto/rules/budget.h"
 
+
 /* The import gives its budgets the same label, so a request can change those, too. */
 #define LABEL "LiteLLM"
 
@@ -206,7 +207,9 @@ void litellm_put_by_model(struct litellm_job *j)
     if (j->no_memory) {
         litellm_next(j); /* That fails the request. */
     } else if (j->exists && litellm_value(j, LITELLM_model_max_budget)->json != NULL) {
-        c->query = (struct proto_query){.head.kind = PROTO_QUERY_budgets};
+        c->query = (struct proto_query){.head = {.kind = PROTO_QUERY_budgets,
+                                                 .scope = PROTO_SCOPE_key,
+                                                 .subject = j->it.row.subject}};
         admin_call_ask(c, on_budgets);
     } else {
         put_budget(j);

@@ -13,7 +13,7 @@
 
 #include <stdbool.h>
 
-enum { EDGE_KEYS_MAX = 16384, EDGE_KEYS_LIFE_MS = 10 * 60 * 1000 };
+enum { EDGE_KEYS_MAX = 262144, EDGE_KEYS_LIFE_MS = 10 * 60 * 1000 };
 
 struct edge_keys;
 

@@ -20,7 +20,7 @@
 
 enum {
     EDGE_RULES_SETS = 1024,
-    EDGE_RULES_KEYS = 16384,
+    EDGE_RULES_KEYS = 262144,
     EDGE_RULES_PARTS = 12, /* Compiled rules are kept until they take this part of the budget. */
     EDGE_RULES_MODELS = PROTO_MAX_candidate - 1,
     EDGE_RULES_QUERY_MS = 2000,

@@ -3,6 +3,7 @@
 
 #include "ledger/attention/guardrail_lines.h"
 #include "ledger/attention/lifted_default.h"
+#include "ledger/attention/quotas.h"
 #include "ledger/core/alert.h"
 #include "ledger/core/billing/billing.h"
 #include "ledger/core/budget/refusing.h"
@@ -63,6 +64,8 @@ static const struct {
         {"A budget of an organisation lifts a default that has a longer window.",
          "To keep both limits, give the same member, team or name a second budget with the "
          "default's window and limit."},
+    [ATTENTION_quota] = {"An organisation has nearly used up one of its quotas.",
+                         "Its admins see which one with 'holdfastctl attention'."},
     [ATTENTION_narrow_guardrail] =
         {"A guardrail of an organisation does not check system prompts and tool definitions for "
          "personal data.",
@@ -234,7 +237,8 @@ static void add_set_aside(struct scan *s)
     int64_t most = 0, unseen = s->org->aside.free;
     if (unseen == 0 || !aside_leaves_no_room(s))
         return;
-    for (uint32_t number = s->org->keys; number > 0 && unseen > most; number--) {
+    const uint32_t unread = s->org->keys - MIN(s->org->keys, ORG_LINES_ASIDE_KEYS);
+    for (uint32_t number = s->org->keys; number > unread && unseen > most; number--) {
         const int64_t amount = core_aside_of(s->m, s->id, PROTO_SCOPE_key, number).free;
         s->records++;
         unseen -= amount;
@@ -244,7 +248,11 @@ static void add_set_aside(struct scan *s)
         }
     }
     const struct core_apikey *key = read_record(s, CORE_TABLE_key, root);
-    if (key != NULL)
+    if (key == NULL || unseen > most)
+        say(s, ATTENTION_set_aside, 0, 0,
+            "$%s is set aside for child keys, so other calls have little or no room.",
+            proto_dollars(s->org->aside.free).text);
+    else
         say(s, ATTENTION_set_aside, root, 0,
             "The API key '%.*s' (number %u) has set $%s aside for child keys, so other calls have "
             "little or no room.",
@@ -300,6 +308,20 @@ static void add_lifted_defaults(struct scan *s)
                 proto_window_name(b->window), proto_scope_name(b->scope),
                 proto_dollars(b->limit).text, (unsigned)number, proto_window_name(lifted->window),
                 proto_dollars(lifted->limit).text);
+    }
+}
+
+static void add_quotas(struct scan *s)
+{
+    const struct quotas all = quotas_of(s->m, s->id, s->org);
+    for (uint32_t i = 0; i < QUOTAS; i++) {
+        const struct quota *q = &all.e[i];
+        char text[PROTO_ATTENTION_TEXT_MAX + 1];
+        if (!quota_is_nearly_used(q))
+            continue;
+        (void)snprintf(text, sizeof text, "The quota of %s is nearly used up: %u of %u.", q->what,
+                       (unsigned)q->used, (unsigned)q->most);
+        add_line(s, ATTENTION_quota, i + 1, 0, text, q->advice);
     }
 }
 
@@ -365,6 +387,7 @@ unsigned org_lines_add(struct attention_list *list, struct core_machine *m,
         add_set_aside(&s);
         add_lifted_defaults(&s);
         add_guardrails(&s);
+        add_quotas(&s);
         add_newest(&s, s.org->keys, add_key);
     } else if (viewer.user != 0) {
         add_personal_keys(&s, viewer.user);

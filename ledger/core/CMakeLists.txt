@@ -14,7 +14,7 @@ add_library(holdfast_core STATIC
     prefetch.c providers.c query.c rate.c rebate.c record.c record_print.c refusal_mail.c refusals.c
     release.c repeat.c reserve.c restores.c retention.c rules.c run_keys.c service.c session.c setting.c
     settle.c sight.c sight_refusal.c sight_rows.c slab.c state.c steps.c target_limit.c team.c
-    label_index.c picks.c token.c upgrade.c write_off.c
+    key_picks.c label_index.c picks.c token.c upgrade.c write_off.c
     bill.c batch/batch.c batch/batch_keep.c batch/batch_life.c batch/batch_quota.c batch/batch_rows.c
     batch/batch_settle.c
     billing/billing.c billing/billing_rows.c billing/by_hand.c billing/debt.c billing/fee.c

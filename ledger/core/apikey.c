@@ -13,6 +13,8 @@
 #include "ledger/core/child/child_end.h"
 #include "ledger/core/fixed_names.h"
 #include "ledger/core/key_block.h"
+#include "ledger/core/key_picks.h"
+#include "ledger/core/label_index.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
@@ -314,13 +316,24 @@ static enum proto_code may_move(struct core_machine *m, const struct core_comman
     return core_team_if_live(m, &x->org_id, team) == team ? PROTO_OK : PROTO_TEAM_UNKNOWN;
 }
 
-/* The new team may have another guardrail or prompt, so edges must read the key's rules again. */
+/* If a team has a guardrail or prompt, edges must read the rules again. That makes the next call of
+ * every key of the org ask the ledger twice, so other moves leave the rules alone. */
+static bool changes_rules(struct core_machine *m, const struct core_command *x, uint32_t from,
+                          uint32_t to)
+{
+    return core_machine_level(m) < PROTO_LEVEL_MANY_KEYS ||
+           core_binding_of(m, &x->org_id, PROTO_SCOPE_team, from) != 0 ||
+           core_binding_of(m, &x->org_id, PROTO_SCOPE_team, to) != 0;
+}
+
 void core_apikey_move(struct core_machine *m, struct core_command *x, uint32_t number,
                       uint32_t team)
 {
     struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, number);
     if (!key || key->team == team)
         return;
+    if (changes_rules(m, x, key->team, team))
+        core_rules_raise(m, x);
     core_children_end_all(m, &x->org_id, number);
     core_budget_index_key(m, x, number, false);
     core_budget_carry_to_team(m, x, PROTO_SCOPE_key, number, key->team, team);
@@ -329,7 +342,6 @@ void core_apikey_move(struct core_machine *m, struct core_command *x, uint32_t n
     core_touch(m, key);
     count_in_team(m, x, team, 1);
     core_budget_index_key(m, x, number, true);
-    core_rules_raise(m, x);
 }
 
 static void set_run(struct core_machine *m, struct core_command *x)
@@ -368,6 +380,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
     }
     core_bound_keys_remove(m, &x->org_id, number, key);
     store_key(m, x, &head, &now);
+    core_label_change(m, &x->org_id, CORE_TABLE_key, number, core_str(head.label, head.label_n));
     if (sets_children)
         set_children(m, x, number, now.children);
     if (!head.limited.blocked && core_key_is_given_up(&head)) {
@@ -617,6 +630,14 @@ static bool key_row(struct page *p, uint32_t number)
     RETURN_ROW(p, key_row, &v)
 }
 
+static bool hinted_key_row(struct page *p, uint32_t number)
+{
+    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, number);
+    if (key && !core_key_fits_hints(p, key))
+        return core_page_skip(p);
+    return key_row(p, number);
+}
+
 static void list_personal(struct page *p, const struct core_user *u)
 {
     for (unsigned i = 0; u && i < u->keys_n; i++)
@@ -630,7 +651,7 @@ static void read_keys(struct page *p)
     else if (p->q->of != 0)
         list_personal(p, core_user_get(p->m, &p->q->org, p->q->of));
     else
-        core_page_list(p, p->org->keys, key_row);
+        core_page_list_keys(p, hinted_key_row);
 }
 
 const struct core_reader core_read_keys = {.rows = read_keys};

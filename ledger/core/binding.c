@@ -22,6 +22,13 @@ static uint32_t *index_of(struct core_machine *m, const struct proto_uuid *org, 
     return core_get(m, &k);
 }
 
+uint32_t core_binding_of(struct core_machine *m, const struct proto_uuid *org, uint8_t scope,
+                         uint32_t subject)
+{
+    const uint32_t *number = index_of(m, org, scope, subject);
+    return number ? *number : 0;
+}
+
 uint32_t core_bindings_of(struct core_machine *m, const struct proto_uuid *org, uint32_t key,
                           uint32_t numbers[PROTO_GUARD_LEVELS])
 {
@@ -30,9 +37,9 @@ uint32_t core_bindings_of(struct core_machine *m, const struct proto_uuid *org, 
     const uint32_t subjects[] = {0, k ? k->team : 0, key};
     uint32_t last = 0;
     for (unsigned i = 0; i < PROTO_GUARD_LEVELS; i++) {
-        const uint32_t *number = index_of(m, org, scopes[i], subjects[i]);
-        numbers[i] = number ? *number : 0;
-        last = number ? *number : last;
+        numbers[i] = core_binding_of(m, org, scopes[i], subjects[i]);
+        if (numbers[i] != 0)
+            last = numbers[i];
     }
     return last;
 }

@@ -7,6 +7,9 @@
 
 #include "ledger/core/handler.h"
 
+/* Returns the number of the subject's binding, or 0. */
+uint32_t core_binding_of(struct core_machine *m, const struct proto_uuid *org, uint8_t scope,
+                         uint32_t subject);
 /* The numbers of the bindings of a key's org, its team and the key itself; 0: that one has none.
  * Returns the last that is not 0. Keys that share it have the same guardrails and prompts. */
 uint32_t core_bindings_of(struct core_machine *m, const struct proto_uuid *org, uint32_t key,

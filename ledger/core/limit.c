@@ -8,8 +8,8 @@
 #include "ledger/core/budget/budget_write.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
-#include "ledger/core/page.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/picks.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/target_limit.h"
 #include "proto/rules/rate_limit.h"
@@ -430,9 +430,35 @@ static bool limit_row(struct page *p, uint32_t number)
     RETURN_ROW(p, limit_row, &v)
 }
 
+/* Picks the subject's limits, whatever their models. */
+static void pick_limits(struct page *p, struct core_picks *picks, uint8_t scope, uint32_t subject,
+                        struct proto_str selector)
+{
+    const struct core_limit_id w = {.scope = scope, .subject = subject, .selector = selector};
+    if (selector.n > PROTO_NAME_MAX || !is_valid(&w))
+        return;
+    const struct place plain = place_of(p->m, &p->q->org, p->org, &w);
+    if (is_there(&plain))
+        core_pick(picks, plain.limit->number);
+    const struct core_target_index *index = core_target_limits_of(p->m, &p->q->org, &w);
+    for (uint32_t i = 0; index && i < index->n; i++)
+        core_pick(picks, index->limit[i]);
+}
+
 static void read_limits(struct page *p)
 {
-    core_page_list(p, p->org->limits, limit_row);
+    const struct proto_query_head *q = p->q;
+    if (q->scope == 0) {
+        core_page_list(p, p->org->limits, limit_row);
+        return;
+    }
+    struct core_picks picks = {0};
+    pick_limits(p, &picks, PROTO_SCOPE_org, 0, core_str("", 0));
+    pick_limits(p, &picks, PROTO_SCOPE_team, core_hinted_team(p), core_str("", 0));
+    pick_limits(p, &picks, q->scope, 0, core_str("*", 1));
+    pick_limits(p, &picks, q->scope, q->subject, q->selector);
+    pick_limits(p, &picks, q->scope, q->subject, core_name_plain(p->m, q->selector));
+    core_page_list_picks(p, &picks, p->org->limits, limit_row);
 }
 
 const struct core_reader core_read_limits = {.rows = read_limits};

@@ -33,16 +33,20 @@ struct core_name *core_name_get(struct core_machine *m, const struct proto_uuid 
 }
 
 /* ---- new names ---- */
-static uint32_t new_today(struct core_machine *m, const struct core_org *org)
+uint32_t core_names_today(struct core_machine *m, const struct core_org *org)
 {
     return org->names_day_us == core_day_start_us(m, org) ? org->new_names : 0;
+}
+
+uint32_t core_names_max(const struct core_org *org)
+{
+    return org->new_names_max > 0 ? org->new_names_max : PROTO_NEW_NAMES;
 }
 
 bool core_name_has_place(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_org *org, const struct core_short_hash *hash)
 {
-    uint32_t max = org->new_names_max > 0 ? org->new_names_max : PROTO_NEW_NAMES;
-    return new_today(m, org) < max || core_name_get(m, org_id, hash);
+    return core_names_today(m, org) < core_names_max(org) || core_name_get(m, org_id, hash);
 }
 
 void core_name_charge(struct core_machine *m, const struct proto_uuid *org_id,
@@ -54,7 +58,7 @@ void core_name_charge(struct core_machine *m, const struct proto_uuid *org_id,
         return;
     n->charged = 1;
     core_touch(m, n);
-    org->new_names = new_today(m, org) + 1;
+    org->new_names = core_names_today(m, org) + 1;
     org->names_day_us = core_day_start_us(m, org);
     core_touch(m, org);
 }

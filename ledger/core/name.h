@@ -29,6 +29,9 @@ struct proto_str core_name_of(struct core_machine *m, const struct proto_uuid *o
 /* NULL: nobody has used it lately. */
 struct core_name *core_name_get(struct core_machine *m, const struct proto_uuid *org_id,
                                 const struct core_short_hash *hash);
+/* These return the org's new names of today, and their limit. */
+uint32_t core_names_today(struct core_machine *m, const struct core_org *org);
+uint32_t core_names_max(const struct core_org *org);
 /* Whether a first counter of this name would be its own. */
 bool core_name_has_place(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_org *org, const struct core_short_hash *hash);

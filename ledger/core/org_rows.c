@@ -4,6 +4,7 @@
 #include "ledger/core/access.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/credit.h"
+#include "ledger/core/name.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/page.h"
 #include "ledger/core/people/user.h"
@@ -49,7 +50,7 @@ static bool org_row(struct page *p, const struct proto_uuid *id, const struct co
                               .overrun_limit = o->overrun_limit,
                               .overrun_today = core_overrun_today(p->m, o),
                               .allow_provider_cost = o->allow_provider_cost,
-                              .new_names = o->new_names_max,
+                              .new_names = core_names_max(o),
                               .max_rpm = o->max_rpm,
                               .max_tpm = o->max_tpm,
                               .max_parallel = o->max_parallel,
@@ -82,8 +83,6 @@ static bool org_row(struct page *p, const struct proto_uuid *id, const struct co
                                           !has_hard_budget(p, id)};
     if (v.unconfirmed_s == 0)
         v.unconfirmed_s = PROTO_UNCONFIRMED_S;
-    if (v.new_names == 0)
-        v.new_names = PROTO_NEW_NAMES;
     RETURN_ROW(p, org_row, &v)
 }
 

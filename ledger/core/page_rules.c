@@ -6,7 +6,7 @@
 #include "ledger/core/guardrail.h"
 #include "ledger/core/long_text.h"
 #include "ledger/core/name.h"
-#include "ledger/core/page.h"
+#include "ledger/core/picks.h"
 #include "ledger/core/rules.h"
 #include "proto/message/guardrail_chain.h"
 
@@ -135,7 +135,17 @@ const struct core_reader core_read_guardrails = {.rows = read_guardrails};
 static void read_bindings(struct page *p)
 {
     const struct core_rules *rules = core_rules_get(p->m, &p->q->org);
-    core_page_list(p, rules ? rules->bindings : 0, binding_row);
+    if (rules == NULL)
+        return;
+    if (p->q->scope == 0) {
+        core_page_list(p, rules->bindings, binding_row);
+        return;
+    }
+    struct core_picks picks = {0};
+    core_pick(&picks, core_binding_of(p->m, &p->q->org, PROTO_SCOPE_org, 0));
+    core_pick(&picks, core_binding_of(p->m, &p->q->org, PROTO_SCOPE_team, core_hinted_team(p)));
+    core_pick(&picks, core_binding_of(p->m, &p->q->org, p->q->scope, p->q->subject));
+    core_page_list_picks(p, &picks, rules->bindings, binding_row);
 }
 
 const struct core_reader core_read_bindings = {.rows = read_bindings};

@@ -55,6 +55,7 @@ static const struct admin_field list[] = {
     ADMIN(
         query_head, "member", of, MEMBER,
         "only the member budgets that apply to this member (or 'me'), with that member's counters"),
+    ADMIN_LABEL_FILTER("budgets"),
     ADMIN_ASIDE("at_risk", FLAG,
                 "only budgets that are refusing calls, are exhausted, or are forecast to run out"),
     {0}};
@@ -64,6 +65,8 @@ static const struct admin_field members[] = {
 static bool keeps(yyjson_mut_val *request, yyjson_mut_val *budget)
 {
     yyjson_mut_val *outlook = yyjson_mut_obj_get(budget, "outlook");
+    if (!admin_has_label(request, budget))
+        return false;
     return !yyjson_mut_get_bool(yyjson_mut_obj_get(request, "at_risk")) ||
            yyjson_mut_equals_str(outlook, proto_outlook_name(PROTO_OUTLOOK_at_risk)) ||
            yyjson_mut_equals_str(outlook, proto_outlook_name(PROTO_OUTLOOK_used_up));

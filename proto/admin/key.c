@@ -2,6 +2,7 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/base/random.h"
+#include "proto/message/hint.h"
 #include "proto/rules/budget.h"
 
 #define WHICH(message) ADMIN(message, "key", key, KEY, "the key", .must = true)
@@ -74,7 +75,20 @@ static const struct admin_field row[] = {
     {0}};
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER, "only the personal keys of this member (or 'me')"),
+    ADMIN_LABEL_FILTER("keys"),
+    ADMIN(query_head, "search", search, TEXT,
+          "only keys whose label, public part, environment, customer or team contains this text"),
     {0}};
+
+static bool keeps(yyjson_mut_val *request, yyjson_mut_val *key)
+{
+    static const char *const searched[] = {"label", "public", "env", "customer", "team_name"};
+    const struct proto_str search = admin_text_of(request, "search");
+    bool is_found = false;
+    for (size_t i = 0; i < sizeof searched / sizeof *searched; i++)
+        is_found = is_found || proto_hint_finds(search, admin_text_of(key, searched[i]));
+    return is_found && admin_has_label(request, key);
+}
 
 static const struct admin_field rotate[] = {
     WHICH(key_rotate),
@@ -139,7 +153,7 @@ static const struct admin_operation operations[] = {
               "a key, rotate it.",
      .example = "--label notebook --budget 50"},
     {"list", "Lists the keys of an organisation, without their secrets.", .query = PROTO_QUERY_keys,
-     .fields = list, .row = row, .rows = "keys"},
+     .fields = list, .keeps = keeps, .row = row, .rows = "keys"},
     {"set", "Changes the specified settings of a key, keeping its secret.", ADMIN_CHANGE(key_set),
      .fields = set, .complete = complete_set,
      .notes =

@@ -2,6 +2,8 @@
 #include "proto/admin/lookup.h"
 
 #include "proto/admin/names.h"
+#include "proto/admin/nouns.h"
+#include "proto/message/hint.h"
 #include "proto/secret/child_key.h"
 #include "proto/text/plain.h"
 
@@ -58,6 +60,14 @@ bool admin_lookup_is_name(struct proto_str text, struct proto_str name)
            (name.n > 0 && proto_str_eq(admin_lookup_forced_name(text), name));
 }
 
+bool admin_has_label(yyjson_mut_val *request, yyjson_mut_val *row)
+{
+    const struct proto_str typed = admin_text_of(request, "label");
+    const struct proto_str wanted = proto_name_trim(typed);
+    const struct proto_str label = proto_name_trim(admin_text_of(row, "label"));
+    return typed.n == 0 || (label.n == wanted.n && proto_hint_finds(wanted, label));
+}
+
 static bool has_mark(struct proto_str text)
 {
     return text.n > 0 && text.p[0] == '#';
@@ -99,6 +109,14 @@ bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct pro
     else if (!has_names) /* the ledger finds an address itself */
         l->name = text;
     return l->number != 0;
+}
+
+struct proto_query_head admin_lookup_query(const struct admin_lookup *l)
+{
+    struct proto_query_head query = {.kind = l->query, .name = l->name};
+    if (l->kind == ADMIN_KEY || l->kind == ADMIN_BUDGET)
+        query.label = proto_hint_text(l->want);
+    return query;
 }
 
 static void hit(struct admin_lookup *l, const union admin_row *row, uint32_t number)

@@ -9,8 +9,8 @@
  * - Leading zeros set a number apart from a name such as "#3". A number that is longer than any
  *   name needs no search. Nor does the number of a member or an invitation, or an org's UUID.
  *
- * The caller asks the ledger: admin_lookup_begin, admin_lookup_row for every row of `query`, then
- * admin_lookup_end.
+ * The caller asks the ledger: admin_lookup_begin, admin_lookup_row for every row of
+ * admin_lookup_query, then admin_lookup_end.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_LOOKUP_H
 #define HOLDFAST_PROTO_ADMIN_LOOKUP_H
@@ -47,6 +47,8 @@ struct admin_lookup {
 
 /* kind ADMIN_UUID: an org. The text is not copied. true: it is an id, and the result is there. */
 bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct proto_str text);
+/* Returns the query for the records that the text can stand for. The caller adds the org. */
+struct proto_query_head admin_lookup_query(const struct admin_lookup *l);
 void admin_lookup_compare(struct admin_lookup *l, const union admin_row *row);
 /* The same for an encoded row. false: it cannot be decoded. */
 bool admin_lookup_row(struct admin_lookup *l, struct proto_str row);

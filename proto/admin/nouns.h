@@ -87,6 +87,10 @@ bool admin_check_patterns(struct admin_reader *r, const char *noun, uint32_t n,
                           const struct proto_allowed *patterns);
 /* A copy that lives as long as the request. false: refused for lack of memory. */
 bool admin_keep(struct admin_reader *r, const void *bytes, size_t n, struct proto_str *copy);
+/* The filter `label` of a list, and whether a row passes it (lookup.c). */
+#define ADMIN_LABEL_FILTER(what)                                                                   \
+    ADMIN(query_head, "label", label, TEXT, "only " what " with this label, in upper or lower case")
+bool admin_has_label(yyjson_mut_val *request, yyjson_mut_val *row);
 /* Makes r->secret with proto_key_make or proto_admin_make. */
 void admin_make_secret(struct admin_reader *r,
                        void (*make)(const uint8_t *, const uint8_t *, char *),

@@ -115,6 +115,9 @@ static const struct admin_field row[] = {
     ADMIN(org_row, "ceiling", ceiling, NAMED, NULL, .detail = true, .name_of = proto_ceiling_name,
           .names_zero = true),
     ADMIN_DETAIL(org_row, refusal_mail, SWITCH),
+    ADMIN(org_row, "key_count", keys, NUMBER, NULL, .detail = true),
+    ADMIN(org_row, "budget_count", budgets, NUMBER, NULL, .detail = true),
+    ADMIN_DETAIL(org_row, last_key, NUMBER),
     {0}};
 
 static const struct admin_field pause[] = {ADMIN_REASON(org_pause), {0}};

@@ -35,8 +35,7 @@ struct admin_cause {
     /* This is the dashboard's URL, or NULL if it is unknown. */
     const char *web_url;
     /* The remaining fields describe the org's budgets. Deleted budgets are left out. */
-    uint32_t budgets;    /* `budgets` counts the budgets, except those of revoked API keys. */
-    uint32_t of_revoked; /* `of_revoked` counts the budgets of revoked API keys. */
+    uint32_t budgets; /* `budgets` counts the budgets, except those of revoked API keys. */
     /* If the refused command sets a budget, `of_subject` counts the other budgets for the same
      * target, such as the same team. */
     uint32_t of_subject;

@@ -5,7 +5,8 @@
  *
  *   rows     A page needs no more rows than this. It applies to every list by number.
  *   label    Keys and budgets: those that this text can stand for (proto/admin/lookup.h).
- *   search   Keys: those whose label, public part, environment or team's name contains this text.
+ *   search   Keys: those whose label, public part, environment, customer or team's name contains
+ *            this text.
  *   scope, subject, selector
  *            Budgets, rate limits, bindings and prompts: those of this subject, and the wider ones
  *            that can apply to it. Those are the org's, its team's, and the defaults.

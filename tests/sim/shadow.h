@@ -682,6 +682,8 @@ void shadow_limit(struct shadow *s, unsigned org, const struct proto_command *c,
 /* ---- shadow_guardrails.c ---- */
 unsigned shadow_guardrails(struct shadow_org *o, const struct proto_command *c,
                            uint32_t level); /* its code */
+/* A key moves from one team to another. */
+void shadow_rules_move(const struct shadow *s, struct shadow_org *o, uint32_t from, uint32_t to);
 bool shadow_inherits_is_new(const struct proto_command *c); /* It needs level 21. */
 uint32_t shadow_binding(const struct shadow_org *o, uint32_t key);
 bool shadow_has_rules(const struct shadow_org *o, uint32_t key, const struct proto_rules_row *row,

@@ -13,6 +13,12 @@ static struct shadow_binding *binding_of(struct shadow_org *o, unsigned scope, u
     return &o->binding;
 }
 
+void shadow_rules_move(const struct shadow *s, struct shadow_org *o, uint32_t from, uint32_t to)
+{
+    if (shadow_level(s) < 21 || o->team_binding[from].number || o->team_binding[to].number)
+        o->rules_version++;
+}
+
 static bool is_bound(const struct shadow_org *o, char name)
 {
     bool bound = o->binding.guardrail == name;

@@ -295,12 +295,12 @@ static void key_set(struct shadow *s, unsigned org, const struct shadow_sender *
     if (r->code != PROTO_OK)
         return;
     if (moves) {
+        shadow_rules_move(s, o, k->team, c->team);
         k->team = c->team;
         shadow_children_end(s, org, c->key);
     }
     if (shadow_level(s) >= 11 && c->given >> offsetof(struct proto_key_set_nth, children) & 1)
         shadow_children_allow(s, k, c->children);
-    o->rules_version += moves;
     k->new_block |= shadow_level(s) == 18 || (shadow_level(s) > 18 && !k->blocked);
     if (later >> offsetof(struct proto_key_set_nth, blocked) & 1)
         set_block(k, c->blocked, by->role == PROTO_ROLE_member);

@@ -216,8 +216,8 @@ void shadow_move_keys(struct shadow *s, unsigned org, uint32_t user, uint32_t te
             continue;
         if (!all && !o->key[i].of_sign_in)
             continue;
+        shadow_rules_move(s, o, o->key[i].team, team);
         o->key[i].team = team;
-        o->rules_version++;
         shadow_children_end(s, org, i);
     }
 }

@@ -47,11 +47,11 @@ static unsigned put_limit(struct rig *g, uint32_t key)
 static void F14_the_raise_frees_the_budgets_of_revoked_keys(void **state)
 {
     struct rig *g = *state;
-    use_up_keys(g, CORE_BUDGETS_MAX);
+    use_up_keys(g, CORE_OLD_BUDGETS_MAX);
     assert_int_equal(put_budget(g, 0, 1), PROTO_QUOTA_EXCEEDED);
     raise_level(g, 2);
     assert_int_equal(put_budget(g, 0, 1), PROTO_OK);
-    for (uint32_t i = 1; i < CORE_BUDGETS_MAX; i++) { /* the whole quota is free, and no more */
+    for (uint32_t i = 1; i < CORE_OLD_BUDGETS_MAX; i++) { /* the whole quota is free, and no more */
         char name[16];
         (void)snprintf(name, sizeof name, "c%u", (unsigned)i);
         budget(g, PROTO_SCOPE_customer, 0, name, PROTO_WINDOW_daily, USD(1), HARD);
@@ -88,18 +88,18 @@ static void F14_a_killed_run_frees_its_place_when_its_key_has_expired(void **sta
     raise_level(g, PROTO_LEVEL_RUNS - 1);
     assert_int_equal(start_run(g, 0, "run-nightly-eval", HOUR), PROTO_OK);
     assert_int_equal(start_run(g, 1, label, HOUR), PROTO_OK);
-    for (uint32_t i = 2; i < CORE_BUDGETS_MAX; i++)
+    for (uint32_t i = 2; i < CORE_OLD_BUDGETS_MAX; i++)
         assert_int_equal(start_run(g, i, label, DAY), PROTO_OK);
     tick(g, HOUR);
-    assert_int_equal(start_run(g, CORE_BUDGETS_MAX, label, 2 * DAY), PROTO_QUOTA_EXCEEDED);
+    assert_int_equal(start_run(g, CORE_OLD_BUDGETS_MAX, label, 2 * DAY), PROTO_QUOTA_EXCEEDED);
     raise_level(g, PROTO_LEVEL_RUNS);
-    assert_int_equal(start_run(g, CORE_BUDGETS_MAX, label, 2 * DAY), PROTO_OK);
+    assert_int_equal(start_run(g, CORE_OLD_BUDGETS_MAX, label, 2 * DAY), PROTO_OK);
     assert_int_equal(put_budget(g, 0, 1), PROTO_QUOTA_EXCEEDED);
     tick(g, DAY);
     assert_int_equal(put_budget(g, 0, 1), PROTO_OK);
     reserve(g, 10000, USD(1), PROTO_KEY_EXPIRED);
-    reserve(g, 10000 + CORE_BUDGETS_MAX - 1, USD(1), PROTO_KEY_REVOKED);
-    reserve(g, 10000 + CORE_BUDGETS_MAX, USD(2), PROTO_REQUEST_EXCEEDS_BUDGET);
+    reserve(g, 10000 + CORE_OLD_BUDGETS_MAX - 1, USD(1), PROTO_KEY_REVOKED);
+    reserve(g, 10000 + CORE_OLD_BUDGETS_MAX, USD(2), PROTO_REQUEST_EXCEEDS_BUDGET);
 }
 
 /* The org counts the budgets of a scope in 16 bits, and does not look into a scope with 0. */

@@ -98,7 +98,7 @@ static void F47_a_key_with_a_budget_is_told_which_of_two_limits_is_reached(void 
     assert_names(CORE_KEYS_MAX, "keys");
     admin_cause_row(&cause, &c, query, &live);
     refuse(&c, PROTO_QUOTA_EXCEEDED, &cause);
-    assert_string_equal(why, "an organisation can have at most 10,000 budgets: delete one first");
+    assert_string_equal(why, "an organisation can have at most 250,000 budgets: delete one first");
 }
 
 int main(void)

@@ -62,10 +62,13 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct proto_command *command)
     if (name.n == 0 || c->json || !ctl_is_typed_by_person())
         return CTL_OK;
     (void)admin_lookup_begin(&lookup, kind, name);
-    struct proto_query_head query = {.kind = lookup.query};
+    struct proto_query_head query = admin_lookup_query(&lookup);
     if (kind != ADMIN_UUID)
         query.org = command->head.org;
-    yyjson_mut_val *rows = read_list(c, query, yyjson_mut_obj(c->doc), yyjson_mut_obj(c->doc));
+    yyjson_mut_val *parameters = yyjson_mut_obj(c->doc);
+    if (query.label.n > 0)
+        out_str(c, parameters, "label", name);
+    yyjson_mut_val *rows = read_list(c, query, parameters, yyjson_mut_obj(c->doc));
     JSON_EACH (row, rows) {
         const char *member = yyjson_mut_obj_get(row, "label") ? "label" : "name";
         const bool has_name = proto_str_eq(proto_name_trim(admin_text_of(row, member)), name);

@@ -30,9 +30,8 @@ static void pick_own(struct page *p, struct core_picks *picks)
             pick_indexed(p, picks, q->scope, false, q->subject, names[i]);
 }
 
-static void pick_wider(struct page *p, struct core_picks *picks)
+static void pick_wider(struct page *p, struct core_picks *picks, uint32_t team)
 {
-    const uint32_t team = core_hinted_team(p);
     pick_indexed(p, picks, PROTO_SCOPE_org, false, 0, core_str("", 0));
     pick_indexed(p, picks, PROTO_SCOPE_team, false, team, core_str("", 0));
     for (uint8_t scope = 1; scope <= PROTO_SCOPE_LAST; scope++) {
@@ -45,18 +44,32 @@ static void pick_wider(struct page *p, struct core_picks *picks)
             pick_defaults(p, picks, p->q->scope, i + 1);
 }
 
+/* An API key sees only the budgets of itself and of its member, so it needs no hint. */
+static void pick_for_asking_key(struct page *p, struct core_picks *picks)
+{
+    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, p->who.key);
+    if (key == NULL)
+        return;
+    pick_indexed(p, picks, PROTO_SCOPE_key, false, p->who.key, core_str("", 0));
+    pick_indexed(p, picks, PROTO_SCOPE_member, false, key->user, core_str("", 0));
+    pick_wider(p, picks, key->team);
+}
+
 void core_page_list_budgets(struct page *p, core_page_row *row)
 {
-    if (p->q->label.n == 0 && p->q->scope == 0) {
+    const bool is_key = p->who.role == PROTO_ROLE_key;
+    if (!is_key && p->q->label.n == 0 && p->q->scope == 0) {
         core_page_list(p, p->org->budgets, row);
         return;
     }
     struct core_picks picks = {0};
-    if (p->q->label.n > 0)
+    if (is_key)
+        pick_for_asking_key(p, &picks);
+    if (!is_key && p->q->label.n > 0)
         core_pick_labelled(p, &picks, CORE_TABLE_budget);
-    if (p->q->scope != 0) {
+    if (!is_key && p->q->scope != 0) {
         pick_own(p, &picks);
-        pick_wider(p, &picks);
+        pick_wider(p, &picks, core_hinted_team(p));
     }
     core_page_list_picks(p, &picks, p->org->budgets, row);
 }

@@ -5,12 +5,13 @@
 #include "ledger/core/budget/budget_carry.h"
 #include "ledger/core/budget/budget_check.h"
 #include "ledger/core/budget/budget_count.h"
-#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_raise.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/counter.h"
 #include "ledger/core/budget/lead_raise.h"
 #include "ledger/core/budget/limit_index.h"
 #include "ledger/core/calendar.h"
+#include "ledger/core/label_index.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/people/invitee.h"
@@ -566,8 +567,11 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
     index_limit(m, x, old, counted != NULL);
     if (carries && (!same || !counts_as_before(m, &before, old)))
         core_budget_carry(m, x, old, true);
-    if (before.number != 0)
-        core_lead_raises_review(m, &x->org_id, &before);
+    if (before.number == 0)
+        return;
+    core_lead_raises_review(m, &x->org_id, &before);
+    core_label_change(m, &x->org_id, CORE_TABLE_budget, before.number,
+                      core_str(before.label, before.label_n));
 }
 
 static void put_run(struct core_machine *m, struct core_command *x)

@@ -82,6 +82,10 @@ void core_child_rename(const struct core_child *c, struct proto_str *const names
 /* Returns the cuts under a root, or of the whole org for root 0. Without a record they are all 0. */
 const struct core_cuts *core_cuts_get(struct core_machine *m, const struct proto_uuid *org,
                                       uint32_t root);
+static inline uint32_t core_cuts_today(const struct core_machine *m, const struct core_cuts *cuts)
+{
+    return cuts->day == core_clock_day(m) ? cuts->today : 0;
+}
 /* Returns whether the child is of a replaced secret, and ends at cuts->overlap_us. */
 static inline bool core_child_overlaps(const struct core_child *c, const struct core_cuts *cuts)
 {

@@ -79,11 +79,6 @@ static enum proto_code check_sender(struct core_machine *m, struct core_command 
     return PROTO_OK;
 }
 
-static uint32_t cuts_today(const struct core_machine *m, const struct core_cuts *cuts)
-{
-    return cuts->day == core_clock_day(m) ? cuts->today : 0;
-}
-
 static enum proto_code check_bounds(struct core_machine *m, struct core_command *x,
                                     const struct sender *s)
 {
@@ -95,9 +90,9 @@ static enum proto_code check_bounds(struct core_machine *m, struct core_command 
     } bounds[] = {
         [PROTO_CHILD_BOUND_DEPTH] = {s->path.n, PROTO_CHILD_DEPTH_MAX},
         [PROTO_CHILD_BOUND_DESCENDANTS] = {descendants, PROTO_CHILD_DESCENDANTS_MAX},
-        [PROTO_CHILD_BOUND_ROOT_CUTS] = {cuts_today(m, of_root),
+        [PROTO_CHILD_BOUND_ROOT_CUTS] = {core_cuts_today(m, of_root),
                                          core_cuts_daily_max(of_root, s->root)},
-        [PROTO_CHILD_BOUND_ORG_CUTS] = {cuts_today(m, of_org), PROTO_CHILD_CUTS_MAX},
+        [PROTO_CHILD_BOUND_ORG_CUTS] = {core_cuts_today(m, of_org), PROTO_CHILD_CUTS_MAX},
         [PROTO_CHILD_BOUND_ROOT_ASIDE] = {of_root->queued, PROTO_CHILD_ROOT_ASIDE_MAX},
         [PROTO_CHILD_BOUND_ORG_ASIDE] = {of_org->queued, PROTO_CHILD_ASIDE_MAX},
     };

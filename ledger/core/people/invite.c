@@ -47,13 +47,19 @@ static uint32_t tried_today(const struct core_machine *m, const struct core_peop
     return people->invites_day == core_clock_day(m) ? people->invites_today : 0;
 }
 
+uint32_t core_invites_max(struct core_machine *m, const struct proto_uuid *org_id,
+                          const struct core_org *org)
+{
+    if (core_people_get(m, org_id)->signed_up && org->deposits <= 0)
+        return CORE_FIRST_INVITES_MAX;
+    return CORE_INVITES_MAX;
+}
+
 uint32_t core_invites_left(struct core_machine *m, const struct proto_uuid *org_id,
                            const struct core_org *org)
 {
-    const struct core_people *people = core_people_get(m, org_id);
-    const uint32_t tried = tried_today(m, people);
-    const uint32_t most =
-        people->signed_up && org->deposits <= 0 ? CORE_FIRST_INVITES_MAX : CORE_INVITES_MAX;
+    const uint32_t tried = tried_today(m, core_people_get(m, org_id));
+    const uint32_t most = core_invites_max(m, org_id, org);
     return tried < most ? most - tried : 0;
 }
 

@@ -19,5 +19,7 @@ void core_invite_end(struct core_machine *m, struct core_command *x, uint32_t nu
  * attempts, not successful invitations. */
 uint32_t core_invites_left(struct core_machine *m, const struct proto_uuid *org_id,
                            const struct core_org *org);
+uint32_t core_invites_max(struct core_machine *m, const struct proto_uuid *org_id,
+                          const struct core_org *org);
 
 #endif

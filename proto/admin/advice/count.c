@@ -559,7 +559,7 @@ bool advice_count(struct admin_advice *a)
     const bool may_be_exception = a->count.wish == ADMIN_COUNT_IF_USUAL && begins_anew(a);
     if (a->stage == ORG && (may_be_exception || admin_budget_is_for_each(&a->budget))) {
         a->stage = SIBLINGS;
-        return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_budgets}, see_sibling);
+        return advice_ask_related(a, see_sibling);
     }
     return read_explained(a);
 }

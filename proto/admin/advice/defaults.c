@@ -257,7 +257,7 @@ bool advice_defaults(struct admin_advice *a)
     if (a->stage != BUDGETS) {
         a->stage = BUDGETS;
         base_buf_init(&a->defaults.related, ADMIN_RELATED_MAX * sizeof a->budget);
-        return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_budgets}, compare);
+        return advice_ask_related(a, compare);
     }
     const struct proto_budget_row *b;
     for (size_t i = 0; a->code == PROTO_OK && (b = related_at(a, i)) != NULL; i++)

@@ -4,6 +4,7 @@
 #include "proto/admin/advice/state.h"
 
 #include "proto/admin/preview/hook.h"
+#include "proto/message/hint.h"
 #include "proto/rules/window.h"
 
 #include <stdio.h>
@@ -51,16 +52,10 @@ static void note_sibling(struct admin_advice *a, const struct proto_budget_row *
         a->binding = (struct advice_sibling){b->budget, b->limit, admin_budget_title(b)};
 }
 
-static bool compare(struct admin_advice *a, const union admin_row *row)
+static bool see_sibling(struct admin_advice *a, const union admin_row *row)
 {
-    enum admin_kind kind = ADMIN_BUDGET;
-    const struct proto_str name = admin_given_name(&a->command, &kind);
     const struct proto_budget_row *b = &row->budgets, *made = &a->budget;
-    a->same_name += name.n > 0 && proto_str_eq(proto_name_trim(admin_lookup_name(kind, row)), name);
-    if (kind == ADMIN_KEY && row->keys.key == a->number && row->keys.member != 0)
-        a->same_name = 0; /* the label of a personal key is for its member */
-    if (!sets_ceiling(a) || b->deleted || b->mode == PROTO_MODE_alert_only ||
-        b->budget == made->budget)
+    if (b->deleted || b->mode == PROTO_MODE_alert_only || b->budget == made->budget)
         return true;
     const bool same_subject = b->scope == made->scope && b->subject == made->subject &&
                               b->team == made->team && proto_str_eq(b->selector, made->selector);
@@ -92,24 +87,68 @@ static void tell_siblings(struct admin_advice *a)
     }
 }
 
+bool advice_siblings(struct admin_advice *a)
+{
+    if (!sets_ceiling(a))
+        return true;
+    if (a->stage++ == 0)
+        return advice_ask_related(a, see_sibling);
+    tell_siblings(a);
+    return true;
+}
+
+/* ---- names ---- */
+
+enum { BEGINS, NAMES, OWNER };
+
+static bool count_name(struct admin_advice *a, const union admin_row *row)
+{
+    enum admin_kind kind = ADMIN_BUDGET;
+    const struct proto_str name = admin_given_name(&a->command, &kind);
+    if (proto_str_eq(proto_name_trim(admin_lookup_name(kind, row)), name))
+        a->same_name++;
+    return a->same_name < ADMIN_SAME_COUNTED;
+}
+
+/* The label of a personal key is only for its member. */
+static bool see_owner(struct admin_advice *a, const union admin_row *row)
+{
+    if (row->keys.key == a->number && row->keys.member != 0)
+        a->same_name = 0;
+    return false;
+}
+
+static bool ask_for_names(struct admin_advice *a, const struct admin_lookup *l)
+{
+    struct proto_query query = {.head = admin_lookup_query(l)};
+    if (query.head.label.n > 0)
+        query.head.rows = ADMIN_SAME_COUNTED;
+    else if (a->number > ADMIN_SAME_RECORDS)
+        query.head.after = a->number - ADMIN_SAME_RECORDS - 1;
+    a->stage = NAMES;
+    return advice_ask(a, &query, count_name);
+}
+
 bool advice_same(struct admin_advice *a)
 {
     enum admin_kind kind = ADMIN_BUDGET;
     struct admin_lookup l;
     const struct proto_str name = admin_given_name(&a->command, &kind);
-    if (name.n == 0 && !sets_ceiling(a))
+    if (name.n == 0)
         return true;
     (void)admin_lookup_begin(&l, kind, name);
-    if (a->stage++ == 0) {
-        const uint32_t after =
-            a->number > ADMIN_SAME_RECORDS ? a->number - ADMIN_SAME_RECORDS - 1 : 0;
-        return advice_ask(a, &(struct proto_query){.head = {.kind = l.query, .after = after}},
-                          compare);
+    if (a->stage == BEGINS)
+        return ask_for_names(a, &l);
+    if (a->same_name <= 1)
+        return true;
+    if (a->stage == NAMES && kind == ADMIN_KEY) {
+        const struct proto_query key = {.head = proto_query_numbered(l.query, a->number)};
+        a->stage = OWNER;
+        return advice_ask(a, &key, see_owner);
     }
-    tell_siblings(a);
-    if (a->same_name > 1)
-        advice_tell(a, a->out, &(struct admin_notice){.kind = "same_name"},
-                    "%u %ss have this name now: use the %s instead", a->same_name, l.what,
-                    kind == ADMIN_UUID ? "UUID" : "number");
+    advice_tell(a, a->out, &(struct admin_notice){.kind = "same_name"},
+                "%s%u %ss have this name now: use the %s instead",
+                a->same_name == ADMIN_SAME_COUNTED ? "at least " : "", a->same_name, l.what,
+                kind == ADMIN_UUID ? "UUID" : "number");
     return true;
 }

@@ -3,6 +3,7 @@
 
 #include "proto/admin/preview/hook.h"
 #include "proto/base/format.h"
+#include "proto/message/hint.h"
 #include "proto/rules/budget.h"
 
 void advice_say(struct admin_advice *a, yyjson_mut_val *to, const char *format, ...)
@@ -114,3 +115,11 @@ bool advice_ask(struct admin_advice *a, const struct proto_query *q, advice_on_r
     a->gap = false;
     return false;
 }
+bool advice_ask_related(struct admin_advice *a, advice_on_row *on_row)
+{
+    const struct proto_budget_row *b = &a->budget;
+    const struct proto_query query = {
+        .head = proto_query_about(PROTO_QUERY_budgets, b->scope, b->subject, b->selector)};
+    return advice_ask(a, &query, on_row);
+}
+

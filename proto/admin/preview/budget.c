@@ -34,6 +34,14 @@ static yyjson_mut_val *record_of(struct admin_preview *p, const struct proto_bud
     return admin_record(p->doc, "budget", b->budget, b->label);
 }
 
+/* Returns the budgets with the subject of `b`, and the wider ones. For `*`, that is all budgets. */
+static const struct preview_rows *related_to(struct admin_preview *p,
+                                             const struct proto_budget_row *b)
+{
+    const struct admin_subject whose = {b->scope, b->subject, b->selector};
+    return preview_about(p, PROTO_QUERY_budgets, whose);
+}
+
 const char *preview_used_up_text(const struct proto_budget_row *b)
 {
     if (admin_budget_refuses(b))
@@ -243,7 +251,6 @@ static void tell_if_refusing(struct admin_preview *p, const struct proto_budget_
 static void tell_other_refusals(struct admin_preview *p)
 {
     const struct proto_budget_row *b = &p->before.budget;
-    const struct preview_rows *all = preview_list(p, PROTO_QUERY_budgets);
     struct proto_key_row key = {0};
     if (b->scope == PROTO_SCOPE_key)
         (void)preview_key(p, b->subject, &key);
@@ -254,16 +261,21 @@ static void tell_other_refusals(struct admin_preview *p)
         PREVIEW_EACH (row, binding)
             tell_if_refusing(p, &row.budgets, "the member's");
     }
-    PREVIEW_EACH (row, all) {
+    const struct admin_subject of_team = {.scope = PROTO_SCOPE_team, .subject = team};
+    const struct preview_rows *wider = preview_about(p, PROTO_QUERY_budgets, of_team);
+    PREVIEW_EACH (row, wider) {
         const struct proto_budget_row *other = &row.budgets;
         if (other->scope == PROTO_SCOPE_org)
             tell_if_refusing(p, other, "the organisation's");
         else if (other->scope == PROTO_SCOPE_team && other->subject == team)
             tell_if_refusing(p, other, "the team's");
-        else if (member != b->member || member == 0)
-            if (admin_budgets_share_subject(other, b) && !admin_budget_is_for_each(b))
-                tell_if_refusing(p, other, "the");
     }
+    if (b->scope == PROTO_SCOPE_org || b->member != 0 || admin_budget_is_for_each(b))
+        return;
+    const struct preview_rows *related = related_to(p, b);
+    PREVIEW_EACH (row, related)
+        if (admin_budgets_share_subject(&row.budgets, b))
+            tell_if_refusing(p, &row.budgets, "the");
 }
 
 void preview_budget_raise(struct admin_preview *p)
@@ -351,7 +363,7 @@ static void tell_spent_defaults(struct admin_preview *p)
     if (before->window == after->window && before->limit <= after->limit &&
         admin_budgets_are_alike(before, after))
         return;
-    const struct preview_rows *all = preview_list(p, PROTO_QUERY_budgets);
+    const struct preview_rows *all = related_to(p, before);
     PREVIEW_EACH (row, all) {
         const struct proto_budget_row *other = &row.budgets;
         const bool returns =
@@ -367,7 +379,7 @@ void preview_budget_delete(struct admin_preview *p)
     const struct proto_budget_row *b = &p->before.budget;
     if (!proto_scope_has_defaults(b->scope))
         return;
-    const struct preview_rows *all = preview_list(p, PROTO_QUERY_budgets);
+    const struct preview_rows *all = related_to(p, b);
     bool has_successor = false;
     PREVIEW_EACH (row, all) {
         const struct proto_budget_row *other = &row.budgets;

@@ -245,12 +245,17 @@ static void compare_all(const struct survey *s)
     }
 }
 
-static bool begin_survey(struct admin_preview *p, struct survey *s)
+/* `key` is the only key that the change concerns, or 0. */
+static bool begin_survey(struct admin_preview *p, uint32_t key, struct survey *s)
 {
     *s = (struct survey){.p = p, .guardrails = preview_list(p, PROTO_QUERY_guardrails)};
     if (s->guardrails->code != PROTO_OK)
         return false;
-    s->bindings = preview_list(p, PROTO_QUERY_bindings);
+    const struct admin_subject whose = {.scope = PROTO_SCOPE_key, .subject = key};
+    if (key != 0)
+        s->bindings = preview_about(p, PROTO_QUERY_bindings, whose);
+    else
+        s->bindings = preview_list(p, PROTO_QUERY_bindings);
     return s->bindings->code == PROTO_OK;
 }
 
@@ -261,7 +266,7 @@ void preview_guardrail_bind(struct admin_preview *p)
     struct survey s;
     struct subject x;
     struct proto_binding_row own = p->after.bindings;
-    if (!begin_survey(p, &s))
+    if (!begin_survey(p, own.scope == PROTO_SCOPE_key ? own.subject : 0, &s))
         return;
     own.guardrail = p->before.bindings.guardrail;
     find_subject(&s, &own, &x);
@@ -304,6 +309,6 @@ void preview_guardrail_put(struct admin_preview *p)
         preview_effect(p, &(struct admin_notice){.kind = PREVIEW_CANNOT_WORK}, "%s", fault);
     complete_after(p);
     struct survey s;
-    if (after->bound > 0 && begin_survey(p, &s))
+    if (after->bound > 0 && begin_survey(p, 0, &s))
         compare_all(&s);
 }

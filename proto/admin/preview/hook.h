@@ -7,14 +7,15 @@
  * and to the refusal is discarded, and the hook runs again from its start when the answer has come.
  * So one check covers both a query that is under way and one that has failed:
  *
- *     const struct preview_rows *limits = preview_list(p, PROTO_QUERY_limits);
+ *     const struct preview_rows *limits = preview_about(p, PROTO_QUERY_limits, whose);
  *     if (limits->code != PROTO_OK)
  *         return;
  *     PREVIEW_EACH (row, limits)
  *         ... row.limits.rpm ...
  *
  * Each query is sent once for all hooks. Every real change waits for these queries, so ask only if
- * the request can have the effect. A hook may amend p->command, but only if p->waits is false.
+ * the request can have the effect. A request about one key must not list all keys or all rules.
+ * A hook may amend p->command, but only if p->waits is false.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PREVIEW_HOOK_H
 #define HOLDFAST_PROTO_ADMIN_PREVIEW_HOOK_H
@@ -93,6 +94,9 @@ struct admin_preview {
 /* These return all pages of the answer, and never NULL. */
 const struct preview_rows *preview_ask(struct admin_preview *p, const struct proto_query *query);
 const struct preview_rows *preview_list(struct admin_preview *p, uint8_t query_kind);
+/* Asks for the rules of one subject, and the wider ones (proto/message/hint.h). */
+const struct preview_rows *preview_about(struct admin_preview *p, uint8_t query_kind,
+                                         struct admin_subject whose);
 /* Asks for the first row only. */
 const struct preview_rows *preview_first(struct admin_preview *p, struct proto_query_head query);
 /* Decodes a row. Returns false if there are not so many. */

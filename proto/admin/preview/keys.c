@@ -68,33 +68,45 @@ void preview_children_end(struct admin_preview *p, const struct proto_key_row *k
                        PREVIEW_STR(key->label.n > 0 ? key->label : key->public), fate);
 }
 
-static bool binds(const struct proto_budget_row *b, uint32_t team, uint32_t key)
+static bool binds_team(const struct proto_budget_row *b, uint32_t team)
 {
     if (b->scope == PROTO_SCOPE_team)
         return b->subject == team;
-    if (b->scope == PROTO_SCOPE_key)
-        return b->subject == key;
     return b->scope == PROTO_SCOPE_org || (team != 0 && b->team == team);
 }
 
+static void tell_if_downgrade_ends(struct admin_preview *p, const struct proto_budget_row *b,
+                                   struct proto_str before, struct proto_str after)
+{
+    const struct proto_str no_price = proto_str_of("");
+    if (b->deleted || b->downgrade_to.n == 0 ||
+        !proto_list_allows(before, b->downgrade_to, no_price) ||
+        proto_list_allows(after, b->downgrade_to, no_price))
+        return;
+    const struct admin_notice effect = {.kind = PREVIEW_CANNOT_WORK,
+                                        .subject =
+                                            admin_record(p->doc, "budget", b->budget, b->label),
+                                        .asks = true};
+    preview_effect(p, &effect, "The list lacks '%.*s', so the %s cannot downgrade these calls.",
+                   PREVIEW_STR(b->downgrade_to), admin_budget_title(b).text);
+}
+
+/* The key may be about to move, so the budgets of `team` are asked for separately. */
 void preview_downgrades_end(struct admin_preview *p, uint32_t team, uint32_t key,
                             struct proto_str before, struct proto_str after)
 {
-    const struct proto_str no_price = proto_str_of("");
-    const struct preview_rows *budgets = preview_list(p, PROTO_QUERY_budgets);
-    PREVIEW_EACH (row, budgets) {
-        const struct proto_budget_row *b = &row.budgets;
-        if (b->deleted || b->downgrade_to.n == 0 || !binds(b, team, key) ||
-            !proto_list_allows(before, b->downgrade_to, no_price) ||
-            proto_list_allows(after, b->downgrade_to, no_price))
-            continue;
-        const struct admin_notice effect = {.kind = PREVIEW_CANNOT_WORK,
-                                            .subject =
-                                                admin_record(p->doc, "budget", b->budget, b->label),
-                                            .asks = true};
-        preview_effect(p, &effect, "The list lacks '%.*s', so the %s cannot downgrade these calls.",
-                       PREVIEW_STR(b->downgrade_to), admin_budget_title(b).text);
-    }
+    const struct admin_subject of_team = {.scope = PROTO_SCOPE_team, .subject = team};
+    const struct admin_subject of_key = {.scope = PROTO_SCOPE_key, .subject = key};
+    const struct preview_rows *wider = preview_about(p, PROTO_QUERY_budgets, of_team);
+    PREVIEW_EACH (row, wider)
+        if (binds_team(&row.budgets, team))
+            tell_if_downgrade_ends(p, &row.budgets, before, after);
+    if (key == 0)
+        return;
+    const struct preview_rows *own = preview_about(p, PROTO_QUERY_budgets, of_key);
+    PREVIEW_EACH (row, own)
+        if (row.budgets.scope == PROTO_SCOPE_key && row.budgets.subject == key)
+            tell_if_downgrade_ends(p, &row.budgets, before, after);
 }
 
 /* ---- key set ---- */
@@ -136,7 +148,8 @@ static void change_env(struct admin_preview *p)
     const struct proto_str new_env = proto_name_trim(p->after.keys.env);
     if (env.n == 0 || proto_str_eq(env, new_env))
         return;
-    const struct preview_rows *budgets = preview_list(p, PROTO_QUERY_budgets);
+    const struct admin_subject whose = {.scope = PROTO_SCOPE_env, .selector = env};
+    const struct preview_rows *budgets = preview_about(p, PROTO_QUERY_budgets, whose);
     PREVIEW_EACH (row, budgets) {
         const struct proto_budget_row *b = &row.budgets;
         const bool is_for_keys_team = b->team == 0 || b->team == p->before.keys.team;

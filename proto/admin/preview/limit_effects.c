@@ -48,7 +48,8 @@ static bool are_related(const struct proto_limit_row *a, const struct proto_limi
 /* Without a default, all values are 0. */
 static struct proto_limit_row default_of(struct admin_preview *p, const struct proto_limit_row *own)
 {
-    const struct preview_rows *limits = preview_list(p, PROTO_QUERY_limits);
+    const struct admin_subject whose = {own->scope, own->subject, own->selector};
+    const struct preview_rows *limits = preview_about(p, PROTO_QUERY_limits, whose);
     struct proto_limit_row found = {0};
     PREVIEW_EACH (row, limits)
         if (are_related(own, &row.limits))

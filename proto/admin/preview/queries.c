@@ -4,6 +4,7 @@
 #include "proto/admin/preview/hook.h"
 
 #include "proto/base/clock.h"
+#include "proto/message/hint.h"
 
 #include <stdlib.h>
 
@@ -56,8 +57,17 @@ const struct preview_rows *preview_list(struct admin_preview *p, uint8_t query_k
     return answer_to(p, &(struct proto_query){.head.kind = query_kind}, false);
 }
 
+const struct preview_rows *preview_about(struct admin_preview *p, uint8_t query_kind,
+                                         struct admin_subject whose)
+{
+    const struct proto_query query = {
+        .head = proto_query_about(query_kind, whose.scope, whose.subject, whose.selector)};
+    return answer_to(p, &query, false);
+}
+
 const struct preview_rows *preview_first(struct admin_preview *p, struct proto_query_head query)
 {
+    query.rows = 1;
     return answer_to(p, &(struct proto_query){.head = query}, true);
 }
 
@@ -73,8 +83,7 @@ bool preview_row(const struct preview_rows *rows, uint32_t index, union admin_ro
 static bool first_after(struct admin_preview *p, uint8_t kind, uint32_t number,
                         union admin_row *row)
 {
-    const struct proto_query_head query = {.kind = kind, .after = number - 1};
-    return number != 0 && preview_row(preview_first(p, query), 0, row);
+    return number != 0 && preview_row(preview_first(p, proto_query_numbered(kind, number)), 0, row);
 }
 
 bool preview_key(struct admin_preview *p, uint32_t number, struct proto_key_row *key)

@@ -101,7 +101,7 @@ static bool is_limit_of(const struct proto_limit_row *limit, const struct admin_
 static unsigned find_limit(struct admin_preview *p, const struct admin_subject *whose,
                            uint32_t n_models, const struct proto_allowed *models)
 {
-    const struct preview_rows *limits = preview_list(p, PROTO_QUERY_limits);
+    const struct preview_rows *limits = preview_about(p, PROTO_QUERY_limits, *whose);
     PREVIEW_EACH (row, limits)
         if (is_limit_of(&row.limits, whose, n_models, models))
             take(p, &row);
@@ -156,7 +156,8 @@ static unsigned guardrail_delete(struct admin_preview *p)
 static unsigned find_binding(struct admin_preview *p, uint8_t query, uint8_t scope,
                              uint32_t subject)
 {
-    const struct preview_rows *bindings = preview_list(p, query);
+    const struct admin_subject whose = {.scope = scope, .subject = subject};
+    const struct preview_rows *bindings = preview_about(p, query, whose);
     p->after.bindings = (struct proto_binding_row){.scope = scope, .subject = subject};
     PREVIEW_EACH (row, bindings)
         if (row.bindings.scope == scope && row.bindings.subject == subject)

@@ -51,7 +51,8 @@ static int compare_numbers(const void *a, const void *b)
 static void check_keys(struct admin_preview *p, const struct people *people)
 {
     const struct proto_team_row *team = &p->before.teams;
-    const struct preview_rows *keys = preview_list(p, PROTO_QUERY_keys);
+    const struct admin_subject whose = {.scope = PROTO_SCOPE_team, .subject = team->team};
+    const struct preview_rows *keys = preview_about(p, PROTO_QUERY_keys, whose);
     struct preview_names strays = {0};
     if (keys->code != PROTO_OK)
         preview_refuse(p, 503, "unavailable", "the team's keys cannot be listed");

@@ -15,6 +15,13 @@ struct comparison {
     struct proto_team_row from, to; /* All zero for no team. */
 };
 
+static const struct preview_rows *rules_of(const struct comparison *c, uint8_t query_kind,
+                                           uint32_t team)
+{
+    const struct admin_subject whose = {.scope = PROTO_SCOPE_team, .subject = team};
+    return preview_about(c->p, query_kind, whose);
+}
+
 static struct admin_notice rule_ends(const struct comparison *c, const char *rule)
 {
     yyjson_mut_val *subject = admin_record(c->p->doc, "team", c->from.team, c->from.name);
@@ -147,15 +154,15 @@ static void begin_default(const struct comparison *c, const struct proto_budget_
 }
 
 static bool is_replaced_in(uint32_t team, const struct proto_budget_row *by_default,
-                           const struct preview_rows *all)
+                           const struct preview_rows *joined)
 {
-    PREVIEW_EACH (row, all)
+    PREVIEW_EACH (row, joined)
         if (is_budget_of(&row.budgets, team) && admin_budget_replaces(&row.budgets, by_default))
             return true;
     return false;
 }
 
-static void compare_defaults(const struct comparison *c, const struct preview_rows *all)
+static void compare_defaults(const struct comparison *c, const struct preview_rows *joined)
 {
     const struct proto_query query = {.head = {.kind = PROTO_QUERY_budgets, .of = c->move->member}};
     const struct preview_rows *binding = preview_ask(c->p, &query);
@@ -163,35 +170,37 @@ static void compare_defaults(const struct comparison *c, const struct preview_ro
         return;
     PREVIEW_EACH (row, binding)
         if (is_budget_of(&row.budgets, c->from.team) ||
-            is_replaced_in(c->to.team, &row.budgets, all))
+            is_replaced_in(c->to.team, &row.budgets, joined))
             end_budget(c, &row.budgets);
-    PREVIEW_EACH (row, all)
+    PREVIEW_EACH (row, joined)
         if (row.budgets.scope == PROTO_SCOPE_member && is_budget_of(&row.budgets, c->to.team))
             begin_default(c, &row.budgets, binding);
 }
 
 static void compare_budgets(const struct comparison *c)
 {
-    const struct preview_rows *all = preview_list(c->p, PROTO_QUERY_budgets);
+    const struct preview_rows *left = rules_of(c, PROTO_QUERY_budgets, c->from.team);
+    const struct preview_rows *joined = rules_of(c, PROTO_QUERY_budgets, c->to.team);
     const bool is_one = c->move->key != 0 || c->move->member != 0;
-    PREVIEW_EACH (row, all) {
+    PREVIEW_EACH (row, left) {
         const struct proto_budget_row *b = &row.budgets;
         if (b->scope == PROTO_SCOPE_member && is_one)
             continue; /* A shared key has no such budget, and a member's are compared below. */
         if (is_budget_of(b, c->from.team))
             end_budget(c, b);
-        else if (b->scope == PROTO_SCOPE_team && is_budget_of(b, c->to.team))
-            tell_if_used_up(c, b);
     }
-    if (c->move->member != 0 && all->code == PROTO_OK)
-        compare_defaults(c, all);
+    PREVIEW_EACH (row, joined)
+        if (row.budgets.scope == PROTO_SCOPE_team && is_budget_of(&row.budgets, c->to.team))
+            tell_if_used_up(c, &row.budgets);
+    if (c->move->member != 0 && joined->code == PROTO_OK)
+        compare_defaults(c, joined);
 }
 
 /* ---- rate limits, the prompt and guardrails ---- */
 
 static void compare_limits(const struct comparison *c)
 {
-    const struct preview_rows *limits = preview_list(c->p, PROTO_QUERY_limits);
+    const struct preview_rows *limits = rules_of(c, PROTO_QUERY_limits, c->from.team);
     PREVIEW_EACH (row, limits) {
         if (row.limits.scope == PROTO_SCOPE_team && row.limits.subject == c->from.team) {
             end_team_rule(c, "limit", "rate limit");
@@ -201,9 +210,11 @@ static void compare_limits(const struct comparison *c)
 }
 
 /* Returns a row that is all zero if the subject has none. */
-static struct proto_binding_row binding_of(const struct preview_rows *bindings, unsigned scope,
-                                           uint32_t subject)
+static struct proto_binding_row binding_of(struct admin_preview *p, uint8_t query_kind,
+                                           uint8_t scope, uint32_t subject)
 {
+    const struct admin_subject whose = {.scope = scope, .subject = subject};
+    const struct preview_rows *bindings = preview_about(p, query_kind, whose);
     PREVIEW_EACH (row, bindings)
         if (row.bindings.scope == scope && row.bindings.subject == subject)
             return row.bindings;
@@ -212,20 +223,20 @@ static struct proto_binding_row binding_of(const struct preview_rows *bindings, 
 
 static void compare_prompts(const struct comparison *c)
 {
-    const struct preview_rows *prompts = preview_list(c->p, PROTO_QUERY_prompts);
-    const struct proto_str before = binding_of(prompts, PROTO_SCOPE_team, c->from.team).text;
-    const struct proto_str after = binding_of(prompts, PROTO_SCOPE_team, c->to.team).text;
-    if (before.n > 0 && !proto_str_eq(before, after))
+    const uint8_t kind = PROTO_QUERY_prompts;
+    const struct proto_str before = binding_of(c->p, kind, PROTO_SCOPE_team, c->from.team).text;
+    if (before.n > 0 &&
+        !proto_str_eq(before, binding_of(c->p, kind, PROTO_SCOPE_team, c->to.team).text))
         end_team_rule(c, "prompt", "system prompt");
 }
 
 /* Returns `row`, or NULL if the subject has no guardrail. */
-static const struct proto_guardrail_row *guardrail_of(struct admin_preview *p, unsigned scope,
+static const struct proto_guardrail_row *guardrail_of(struct admin_preview *p, uint8_t scope,
                                                       uint32_t subject, union admin_row *row)
 {
-    const struct preview_rows *bindings = preview_list(p, PROTO_QUERY_bindings);
-    const struct proto_query_head query = {.kind = PROTO_QUERY_guardrails,
-                                           .name = binding_of(bindings, scope, subject).guardrail};
+    const struct proto_query_head query = {
+        .kind = PROTO_QUERY_guardrails,
+        .name = binding_of(p, PROTO_QUERY_bindings, scope, subject).guardrail};
     if (query.name.n == 0 || !preview_row(preview_first(p, query), 0, row))
         return NULL;
     return &row->guardrails;

@@ -12,7 +12,8 @@ static void narrow_models(struct admin_preview *p)
     preview_downgrades_end(p, before->team, 0, before->models, after->models);
     if (before->keys == 0)
         return;
-    const struct preview_rows *keys = preview_list(p, PROTO_QUERY_keys);
+    const struct admin_subject whose = {.scope = PROTO_SCOPE_team, .subject = before->team};
+    const struct preview_rows *keys = preview_about(p, PROTO_QUERY_keys, whose);
     PREVIEW_EACH (row, keys)
         if (row.keys.team == before->team && preview_key_works(&row.keys) &&
             preview_list_stops_key(after->models, &row.keys) &&

@@ -89,6 +89,8 @@ void admin_update_send(struct admin_task *t, admin_on_result *on_result);
 /* Tells how well a budget fits the request that `put` was read from. */
 enum update_fit update_fit_of_budget(const struct admin_task *t, const struct proto_budget_row *b,
                                      const struct proto_budget_put *put);
+/* Returns the query for the budgets that the task's budget_put can mean. */
+struct proto_query_head update_budget_query(const struct admin_task *t);
 
 /* Asks for a list, whose rows `on_row` passes to update_note(). */
 void update_search(struct admin_task *t, struct proto_query_head query, admin_on_row *on_row,

@@ -45,8 +45,7 @@ static void after_search(struct admin_task *t)
 static void search_again(struct admin_task *t)
 {
     t->takes_failures = true; /* The budget is made, even if the search fails. */
-    update_search(t, (struct proto_query_head){.kind = PROTO_QUERY_budgets}, find_older_duplicate,
-                  after_search);
+    update_search(t, update_budget_query(t), find_older_duplicate, after_search);
 }
 
 /* The task's caller adds the receipt only while `takes_failures` is not set. */
