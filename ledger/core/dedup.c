@@ -56,7 +56,7 @@ bool core_dedup_find(struct core_machine *m, struct core_command *x)
     }
     if (d->code == PROTO_OK && (answer_extended(m, x) || answer_cut(m, x)))
         return true;
-    *x->r = (struct proto_result){.code = d->code, .flags = PROTO_FLAG_DUPLICATE};
+    *x->r = (struct proto_result){.code = d->code, .flags = PROTO_FLAG_DUPLICATE | d->flags};
     if (d->shape == PROTO_SHAPE_created) {
         x->r->shape = PROTO_SHAPE_created;
         x->r->body.created.number = d->number;
@@ -79,6 +79,7 @@ void core_dedup_record(struct core_machine *m, struct core_command *x)
     d->keep_until_us = core_on_clock(m, proto_uuid_time_ms(&head->id) * 1000) + horizon;
     d->code = x->r->code;
     d->shape = x->r->shape;
+    d->flags = x->retry_flags;
     if (x->r->shape == PROTO_SHAPE_created)
         d->number = x->r->body.created.number;
 }

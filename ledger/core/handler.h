@@ -25,6 +25,7 @@ struct core_command {
     bool trial;      /* only find out whether it is refused; change nothing (core_machine_trial) */
     bool idle;       /* in a trial: no earlier reserve waits */
     bool changes;    /* the answer of a trial: it is not refused, so it would change the state */
+    uint8_t retry_flags; /* enum proto_result_flag: what only a retry of the command is told */
     int64_t topup_for; /* the largest hold that lacks only the money of one top-up; 0: none */
     /* For the audit trail. */
     struct proto_text before, after;

@@ -865,7 +865,7 @@ struct core_done {
     uint32_t number; /* of the created shape */
     uint16_t code;
     uint8_t shape;
-    uint8_t pad[1];
+    uint8_t flags; /* that only a retry gets; from PROTO_LEVEL_REPEATS on */
 };
 
 /* The call that was made for a client's Idempotency-Key. */

@@ -25,6 +25,9 @@ enum proto_result_flag {
     PROTO_FLAG_COST_REFUSED = 64, /* the org does not allow the provider's own cost: its units were
                                      charged */
     PROTO_FLAG_REPLACES = 128,    /* the reserve replaces a released hold of the same call */
+    /* Only in the retry of a budget_put, from PROTO_LEVEL_REPEATS on: the first attempt has edited
+     * a budget without changing which calls it counts. */
+    PROTO_FLAG_SAME_CALLS = 2,
 };
 
 #define PROTO_FIELDS_empty(F)

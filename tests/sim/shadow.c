@@ -557,7 +557,7 @@ static bool done_before(struct shadow *s, unsigned org, const struct proto_hash 
         r->body.earlier.index = d->index;
     }
     r->code = (uint16_t)d->code;
-    r->flags = PROTO_FLAG_DUPLICATE;
+    r->flags = PROTO_FLAG_DUPLICATE | (d->same_calls ? PROTO_FLAG_SAME_CALLS : 0);
     return true;
 }
 
@@ -686,6 +686,7 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
         s->org[org].watched = shadow_level(s) >= 15;
         shadow_children_release(s);
     }
+    s->same_calls = false;
     if (shadow_of_people(kind))
         run_people(s, org, by, c, r);
     else if (shadow_of_children(kind))
@@ -722,6 +723,7 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
                               .id = c->head.id,
                               .code = r->code,
                               .shape = r->shape,
+                              .same_calls = s->same_calls,
                               .index = s->index,
                               .keep_us = shadow_on_clock(s, shadow_id_us(&c->head.id)) +
                                          (proto_command_hot(kind) ? HOT : COLD)};

@@ -294,6 +294,7 @@ struct shadow_done {
     struct proto_hash cred, digest;
     struct proto_uuid id;
     unsigned code, shape;
+    bool same_calls;
     uint32_t number;
     uint64_t index;
     int64_t keep_us;
@@ -446,6 +447,7 @@ struct shadow {
     uint32_t level;                           /* feature level in force; 0: the first */
     struct shadow_alert alert[SHADOW_ALERTS]; /* of this entry */
     unsigned alerts;
+    bool same_calls;    /* the present command has edited a budget, but not what it counts */
     bool first_changes; /* the entry's first command has changed something, even if refused */
     struct shadow_item item[SHADOW_ITEMS];
     unsigned items;

@@ -395,6 +395,8 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
         return;
     }
     bool moved = old && same_thing(old, &b) && !same;
+    s->same_calls = same && shadow_level(s) >= 21 && (b.replaceable || !old->replaceable) &&
+                    memcmp(&old->models, &b.models, sizeof b.models) == 0;
     note_times(s, org, same || moved ? old : NULL, &b);
     b.may_add = same ? old->may_add : shadow_level(s) >= 21;
     b.stays_added = same && b.limit <= old->limit ? old->stays_added : 0;

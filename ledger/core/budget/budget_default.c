@@ -18,10 +18,15 @@ static bool has_patterns_of(const struct core_budget *a, const struct core_budge
     return true;
 }
 
+bool core_budgets_share_models(const struct core_budget *a, const struct core_budget *b)
+{
+    return has_patterns_of(a, b) && has_patterns_of(b, a);
+}
+
 bool core_budgets_are_alike(const struct core_budget *a, const struct core_budget *b)
 {
     return (a->mode == PROTO_MODE_alert_only) == (b->mode == PROTO_MODE_alert_only) &&
-           has_patterns_of(a, b) && has_patterns_of(b, a);
+           core_budgets_share_models(a, b);
 }
 
 bool core_budget_replaces(const struct core_budget *own, const struct core_budget *by_default)

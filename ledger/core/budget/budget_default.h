@@ -31,6 +31,7 @@ static inline bool core_budget_is_default(const struct core_budget *b)
 }
 
 bool core_budgets_are_alike(const struct core_budget *a, const struct core_budget *b);
+bool core_budgets_share_models(const struct core_budget *a, const struct core_budget *b);
 /* Returns whether `own` replaces the default in a call to which both apply. */
 bool core_budget_replaces(const struct core_budget *own, const struct core_budget *by_default);
 /* Returns the first budget in the list that replaces the default, or 0. The list may be NULL. */

@@ -574,6 +574,12 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
                       core_str(before.label, before.label_n));
 }
 
+static bool counts_same_calls(const struct core_budget *old, const struct core_budget *b)
+{
+    return same_subject(old, b) && old->window == b->window && old->replaceable <= b->replaceable &&
+           core_budgets_share_models(old, b);
+}
+
 static void put_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_budget_put *c = &x->c->body.budget_put;
@@ -622,6 +628,8 @@ static void put_run(struct core_machine *m, struct core_command *x)
     }
     if (c->invited)
         core_invitee_add(m, &x->org_id, c->subject);
+    if (old && core_machine_level(m) >= PROTO_LEVEL_REPEATS && counts_same_calls(old, &b))
+        x->retry_flags = PROTO_FLAG_SAME_CALLS;
     store(m, x, old, &b);
     print_budget(&x->after, &b);
     proto_text_put(&x->after, overridden ? " override" : "");

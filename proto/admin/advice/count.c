@@ -405,12 +405,15 @@ static bool tell_counted(struct admin_advice *a)
 
 /* ---- the part ---- */
 
-/* A retry finds the budget already changed, so only its command can tell of a new description. */
+/* A retry finds the budget already changed, so only the ledger and the command can tell of a new
+ * description. A needless count would undo a start from zero. */
 static bool may_be_redefined(const struct admin_advice *a)
 {
     const uint32_t given = a->command.body.budget_put.given;
     if (!a->count.is_retry)
         return admin_budget_is_redefined(&a->former, &a->budget);
+    if (a->count.same_calls)
+        return false;
     return proto_is_given(given, offsetof(struct proto_budget_put_nth, window)) ||
            proto_is_given(given, offsetof(struct proto_budget_put_nth, models)) ||
            proto_is_given(given, offsetof(struct proto_budget_put_nth, scope));
