@@ -391,6 +391,9 @@ static void add_command(struct letter_note *n, const struct proto_item_row *r)
                 proto_uuid_string(&r->org).text, (unsigned)r->budget);
     if (r->scope == PROTO_SCOPE_member)
         say(n, "If it is a budget for each member, add --member ADDRESS to the command.");
+    else if (r->scope == PROTO_SCOPE_key)
+        say(n, "If it is a budget for each key, add --name \"#%u\" to the command.",
+            (unsigned)r->subject);
     else if (has_names)
         say(n, "If it is a budget for each %s, add --name NAME to the command.",
             proto_scope_name(r->scope));

@@ -211,9 +211,11 @@ static bool read_default(struct admin_reader *r, struct proto_budget_put *b, boo
                             " needs the subject *, and is not for models or providers");
     if (!may_be_default || !proto_scope_has_record_defaults(b->scope))
         return true;
-    if (admin_member(r, "default") && !b->replaceable)
-        return admin_refuse(r, "default", ": a budget for each %s is always a default",
-                            proto_scope_name(b->scope));
+    /* Released programs send `false` for members, and mean nothing by it. */
+    if (b->scope == PROTO_SCOPE_key && admin_member(r, "default") && !b->replaceable)
+        return admin_refuse(r, "default",
+                            ": a budget for each key is always a default, which a key's own "
+                            "budget replaces");
     b->replaceable = false;
     return true;
 }

@@ -52,7 +52,7 @@ static bool names_models(const struct proto_budget_row *b)
 static bool has_unlisted_calls(const struct proto_budget_row *b)
 {
     return b->scope == PROTO_SCOPE_model || names_models(b) ||
-           (b->scope == PROTO_SCOPE_member && b->team != 0);
+           (proto_scope_is_numbered(b->scope) && b->team != 0);
 }
 
 /* ---- whether to count, and since when ---- */
@@ -122,6 +122,8 @@ static bool see_sibling(struct admin_advice *a, const union admin_row *row)
     const struct proto_budget_row *b = &a->budget, *other = &row->budgets;
     if (other->deleted || other->budget == b->budget)
         return true;
+    if (admin_budget_refines(b, other) && !other->replaceable && other->window == b->window)
+        a->count.follows_default = true;
     if (admin_budget_replaces(other, b))
         return advice_spent_exempt(a, other);
     if (a->count.wish != ADMIN_COUNT_IF_USUAL || !begins_anew(a))
@@ -228,15 +230,15 @@ static bool tell_failure(struct admin_advice *a, const char *cause)
     return true;
 }
 
-/* A member's budget takes over the count of a default, which is known only after the command. */
+/* A member's or key's budget takes over the count of a default, which is known only after the command. */
 static bool tell_ignored(struct admin_advice *a)
 {
     const struct advice_spent *s = &a->spent;
-    const bool of_members = a->budget.scope == PROTO_SCOPE_member;
+    const bool takes_over = a->budget.scope == PROTO_SCOPE_member || a->count.follows_default;
     int64_t ignored = advice_spent_total(s) + s->left_out;
-    if (of_members && (is_dry(a) || a->budget.team != 0))
+    if (takes_over && (is_dry(a) || a->budget.team != 0))
         return true;
-    if (of_members)
+    if (takes_over)
         ignored -= a->budget.spent;
     if (ignored <= 0)
         return true;
@@ -302,8 +304,8 @@ static void tell_counts(struct admin_advice *a)
     struct admin_notice effect = {.kind = PREVIEW_COUNT,
                                   .subject = yyjson_mut_obj(a->doc),
                                   .after = admin_dollars(a->doc, top->spent)};
-    if (a->budget.scope == PROTO_SCOPE_member)
-        yyjson_mut_obj_add_uint(a->doc, effect.subject, "member", strtoul(top->name.p, NULL, 10));
+    if (proto_scope_is_numbered(a->budget.scope))
+        yyjson_mut_obj_add_uint(a->doc, effect.subject, scope, strtoul(top->name.p, NULL, 10));
     else
         admin_put_text(a->doc, effect.subject, "name", top->name);
     advice_quiet_effect(a, &effect,
@@ -429,7 +431,7 @@ static bool read_sums(struct admin_advice *a)
     return advice_count(a);
 }
 
-/* Reads the subject's spending on all models, and a member's in all teams. */
+/* Reads the subject's spending on all models, and a member's or key's in all teams. */
 static bool read_whole(struct admin_advice *a)
 {
     const bool bounds = may_lower(a) && a->count.drops_older && has_unlisted_calls(&a->budget);
@@ -438,7 +440,7 @@ static bool read_whole(struct admin_advice *a)
     struct proto_budget_row *whole = &a->spent.of;
     *whole = a->budget;
     whole->models.n = 0;
-    if (whole->scope == PROTO_SCOPE_member)
+    if (proto_scope_is_numbered(whole->scope))
         whole->team = 0;
     if (whole->scope == PROTO_SCOPE_model)
         *whole = (struct proto_budget_row){.scope = PROTO_SCOPE_org, .team = a->budget.team};

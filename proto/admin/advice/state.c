@@ -72,14 +72,19 @@ const char *advice_cause(unsigned code)
     }
 }
 
+uint8_t advice_counter_dimension(unsigned scope)
+{
+    for (unsigned dimension = 1; dimension <= PROTO_BY_member; dimension++)
+        if (proto_scope_parse(proto_str_of(proto_dimension_name(dimension))) == scope)
+            return (uint8_t)dimension;
+    return 0;
+}
+
 uint8_t advice_dimension(unsigned scope)
 {
     if (!proto_scope_is_named(scope) && !proto_scope_is_target(scope))
         return 0;
-    for (unsigned dimension = 1; dimension < PROTO_BY_time; dimension++)
-        if (strcmp(proto_dimension_name(dimension), proto_scope_name(scope)) == 0)
-            return (uint8_t)dimension;
-    return 0;
+    return advice_counter_dimension(scope);
 }
 
 struct proto_str *advice_filter(struct proto_usage_query *q, unsigned dimension)

@@ -198,29 +198,39 @@ void preview_budget_put(struct admin_preview *p)
 
 /* ---- raise ---- */
 
-static const struct preview_rows *budgets_of_member(struct admin_preview *p, uint32_t member)
+const struct preview_rows *preview_binding(struct admin_preview *p, unsigned scope, uint32_t spender)
 {
-    return preview_ask(p,
-                       &(struct proto_query){.head = {.kind = PROTO_QUERY_budgets, .of = member}});
+    const uint8_t kind = scope == PROTO_SCOPE_key ? PROTO_QUERY_left : PROTO_QUERY_budgets;
+    return preview_ask(p, &(struct proto_query){.head = {.kind = kind, .of = spender}});
 }
 
-/* Returns false, and tells why, if the raised default does not bind its member or name. */
+bool preview_has_key_default(const struct preview_rows *budgets)
+{
+    PREVIEW_EACH (row, budgets) {
+        const struct proto_budget_row *b = &row.budgets;
+        if (b->scope == PROTO_SCOPE_key && admin_budget_is_for_each(b) && !b->deleted)
+            return true;
+    }
+    return false;
+}
+
+/* Returns false, and tells why, if the raised default does not bind its subject. */
 static bool check_binds(struct admin_preview *p)
 {
     const struct proto_budget_row *b = &p->before.budget;
     const struct admin_notice effect = {.kind = PREVIEW_CANNOT_WORK, .asks = true};
     union admin_row own = {0};
-    if (b->team != 0 && b->member != 0 && b->team != b->member_team) {
+    if (b->team != 0 && admin_budget_spender(b) != 0 && b->team != b->member_team) {
         preview_effect(p, &effect,
-                       "The raise has no effect now, because the member is not in the team '%.*s'.",
-                       PREVIEW_STR(b->team_name));
+                       "The raise has no effect now, because the %s is not in the team '%.*s'.",
+                       proto_scope_name(b->scope), PREVIEW_STR(b->team_name));
         return false;
     }
     if (b->replaced_by != 0) {
         const struct proto_query_head query = {.kind = PROTO_QUERY_budget, .of = b->replaced_by};
         (void)preview_row(preview_first(p, query), 0, &own);
-    } else if (b->member != 0 && admin_budget_is_for_each(b)) {
-        const struct preview_rows *binding = budgets_of_member(p, b->member);
+    } else if (b->member != 0 && admin_budget_is_for_each(b)) { /* An older node does not tell. */
+        const struct preview_rows *binding = preview_binding(p, PROTO_SCOPE_member, b->member);
         PREVIEW_EACH (row, binding)
             if (admin_budget_replaces(&row.budgets, b))
                 own = row;
@@ -253,16 +263,22 @@ static void tell_other_refusals(struct admin_preview *p)
     const struct proto_budget_row *b = &p->before.budget;
     struct proto_key_row key = {0};
     if (b->scope == PROTO_SCOPE_key)
-        (void)preview_key(p, b->subject, &key);
+        (void)preview_key(p, admin_budget_spender(b), &key);
     const uint32_t team = key.team != 0 ? key.team : b->member_team;
     const uint32_t member = key.member != 0 ? key.member : b->member;
     if (member != 0) {
-        const struct preview_rows *binding = budgets_of_member(p, member);
+        const struct preview_rows *binding = preview_binding(p, PROTO_SCOPE_member, member);
         PREVIEW_EACH (row, binding)
             tell_if_refusing(p, &row.budgets, "the member's");
     }
     const struct admin_subject of_team = {.scope = PROTO_SCOPE_team, .subject = team};
     const struct preview_rows *wider = preview_about(p, PROTO_QUERY_budgets, of_team);
+    if (key.key != 0 && preview_has_key_default(wider)) {
+        const struct preview_rows *binding = preview_binding(p, PROTO_SCOPE_key, key.key);
+        PREVIEW_EACH (row, binding)
+            if (row.budgets.scope == PROTO_SCOPE_key && (b->key != 0 || row.budgets.key != 0))
+                tell_if_refusing(p, &row.budgets, "the key's");
+    }
     PREVIEW_EACH (row, wider) {
         const struct proto_budget_row *other = &row.budgets;
         if (other->scope == PROTO_SCOPE_org)
@@ -327,11 +343,11 @@ static bool stays_replaced(const struct preview_rows *all, const struct proto_bu
 
 static bool is_of_other_team(const struct proto_budget_row *other, const struct proto_budget_row *b)
 {
-    return other->scope == PROTO_SCOPE_member && other->team != 0 &&
+    return proto_scope_is_numbered(other->scope) && other->team != 0 &&
            other->team != b->member_team && other->team != b->team;
 }
 
-/* Returns whether the budget's member or name has used up the default. */
+/* Returns whether the budget's subject has used up the default. */
 static bool has_spent(struct admin_preview *p, const struct proto_budget_row *by_default)
 {
     const struct proto_budget_row *b = &p->before.budget;

@@ -72,6 +72,8 @@ static bool binds_team(const struct proto_budget_row *b, uint32_t team)
 {
     if (b->scope == PROTO_SCOPE_team)
         return b->subject == team;
+    if (b->scope == PROTO_SCOPE_key && b->subject == 0 && b->team == 0)
+        return true;
     return b->scope == PROTO_SCOPE_org || (team != 0 && b->team == team);
 }
 

@@ -2,6 +2,7 @@
 #include "proto/admin/preview/team_rules.h"
 
 #include "proto/admin/budget_rules.h"
+#include "proto/admin/preview/budget.h"
 #include "proto/message/guardrail_chain.h"
 #include "proto/text/printed.h"
 
@@ -108,7 +109,7 @@ static void end_budget(const struct comparison *c, const struct proto_budget_row
                                         .asks = !c->move->is_empty && admin_budget_refuses(b)};
     if (c->move->is_empty)
         preview_effect(c->p, &effect, "The %s is deleted.", admin_budget_title(b).text);
-    else if (b->scope == PROTO_SCOPE_member && b->raised > 0)
+    else if (proto_scope_has_record_defaults(b->scope) && b->raised > 0)
         preview_effect(c->p, &effect, "The %s no longer applies to %s, nor does its raise of $%s.",
                        admin_budget_title(b).text, c->move->who, proto_dollars(b->raised).text);
     else
@@ -127,13 +128,15 @@ static void tell_if_used_up(const struct comparison *c, const struct proto_budge
                        admin_budget_title(b).text, c->move->who);
 }
 
-/* A member's spending carries over from a default with the same window. */
+/* A member's or key's spending carries over from a default with the same window. */
 static void begin_default(const struct comparison *c, const struct proto_budget_row *b,
                           const struct preview_rows *binding)
 {
     int64_t carried = 0;
     PREVIEW_EACH (row, binding) {
         const struct proto_budget_row *old = &row.budgets;
+        if (old->scope != b->scope)
+            continue;
         if (!admin_budget_is_for_each(old) && admin_budget_replaces(old, b))
             return;
         if (admin_budget_is_for_each(old) && old->window == b->window &&
@@ -148,8 +151,9 @@ static void begin_default(const struct comparison *c, const struct proto_budget_
                                             admin_record(c->p->doc, "budget", b->budget, b->label),
                                         .after = admin_dollars(c->p->doc, left),
                                         .asks = left == 0};
-    preview_effect(c->p, &effect, "The %s applies to %s, who has $%s left of it%s.",
-                   admin_budget_title(b).text, c->move->who, proto_dollars(left).text,
+    preview_effect(c->p, &effect, "The %s applies to %s, %s has $%s left of it%s.",
+                   admin_budget_title(b).text, c->move->who,
+                   b->scope == PROTO_SCOPE_key ? "which" : "who", proto_dollars(left).text,
                    left == 0 ? ", so calls are refused" : "");
 }
 
@@ -162,18 +166,20 @@ static bool is_replaced_in(uint32_t team, const struct proto_budget_row *by_defa
     return false;
 }
 
-static void compare_defaults(const struct comparison *c, const struct preview_rows *joined)
+static void compare_defaults(const struct comparison *c, unsigned scope, uint32_t spender,
+                             const struct preview_rows *joined)
 {
-    const struct proto_query query = {.head = {.kind = PROTO_QUERY_budgets, .of = c->move->member}};
-    const struct preview_rows *binding = preview_ask(c->p, &query);
+    const struct preview_rows *binding = preview_binding(c->p, scope, spender);
     if (binding->code != PROTO_OK)
         return;
-    PREVIEW_EACH (row, binding)
-        if (is_budget_of(&row.budgets, c->from.team) ||
-            is_replaced_in(c->to.team, &row.budgets, joined))
-            end_budget(c, &row.budgets);
+    PREVIEW_EACH (row, binding) {
+        const struct proto_budget_row *b = &row.budgets;
+        if (b->scope == scope &&
+            (is_budget_of(b, c->from.team) || is_replaced_in(c->to.team, b, joined)))
+            end_budget(c, b);
+    }
     PREVIEW_EACH (row, joined)
-        if (row.budgets.scope == PROTO_SCOPE_member && is_budget_of(&row.budgets, c->to.team))
+        if (row.budgets.scope == scope && is_budget_of(&row.budgets, c->to.team))
             begin_default(c, &row.budgets, binding);
 }
 
@@ -186,14 +192,20 @@ static void compare_budgets(const struct comparison *c)
         const struct proto_budget_row *b = &row.budgets;
         if (b->scope == PROTO_SCOPE_member && is_one)
             continue; /* A shared key has no such budget, and a member's are compared below. */
+        if (b->scope == PROTO_SCOPE_key && c->move->key != 0)
+            continue; /* These are compared below, too. */
         if (is_budget_of(b, c->from.team))
             end_budget(c, b);
     }
     PREVIEW_EACH (row, joined)
         if (row.budgets.scope == PROTO_SCOPE_team && is_budget_of(&row.budgets, c->to.team))
             tell_if_used_up(c, &row.budgets);
-    if (c->move->member != 0 && joined->code == PROTO_OK)
-        compare_defaults(c, joined);
+    if (joined->code != PROTO_OK)
+        return;
+    if (c->move->member != 0)
+        compare_defaults(c, PROTO_SCOPE_member, c->move->member, joined);
+    if (c->move->key != 0 && (preview_has_key_default(left) || preview_has_key_default(joined)))
+        compare_defaults(c, PROTO_SCOPE_key, c->move->key, joined);
 }
 
 /* ---- rate limits, the prompt and guardrails ---- */

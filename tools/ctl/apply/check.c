@@ -103,7 +103,7 @@ static int check_budget_quotas(struct apply *a)
 static bool is_target_limit(const struct org_record *r)
 {
     return tree_says(yyjson_mut_obj_get(r->values, "models")) ||
-           tree_among(org_text(r->values, "scope"), "model provider");
+           proto_scope_is_target(org_scope(r->values));
 }
 
 /* Adds the limit to the list of its subject, and returns the length of that list. */

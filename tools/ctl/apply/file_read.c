@@ -165,12 +165,17 @@ static bool check_subject(struct reader *in, const struct org_record *r)
         return refuse(in, org_line(r->entry, "scope"), "subject is missing: which %s", scope);
     if (!needs_subject && subject)
         return refuse(in, org_line(r->entry, "subject"), "the scope org takes no subject");
-    const bool takes_team = org_is(r->values, "subject", "*") &&
-                            (org_is(r->values, "scope", "member") || org_has_named_scope(r));
+    const bool takes_team =
+        org_is(r->values, "subject", "*") && proto_scope_has_defaults(org_scope(r->values));
     if (tree_text(r->values, "team") && !takes_team)
         return refuse(in, org_line(r->entry, "team"),
-                      "team is only for the scope member, customer, user, agent, env or session "
-                      "with the subject \"*\"");
+                      "team needs the subject \"*\", and is not for models or providers");
+    if (r->kind != ORG_BUDGET || !org_is_record_default(r->values))
+        return true;
+    if (org_is(r->values, "scope", "key") && yyjson_mut_obj_get(r->entry, "default") &&
+        !admin_is_true(r->values, "default"))
+        return refuse(in, org_line(r->entry, "default"), "a budget for each key is always a default");
+    tree_put(in->doc, r->values, "default", yyjson_mut_false(in->doc)); /* It has no such mark. */
     return true;
 }
 

@@ -92,9 +92,7 @@ void apply_add_sibling(struct apply *a, struct org_record *budget)
     struct org_record **siblings = apply_siblings(a, budget);
     budget->sibling = *siblings;
     *siblings = budget;
-    const bool is_for_each_member =
-        org_is(budget->values, "scope", "member") && org_is(budget->values, "subject", "*");
-    if (is_for_each_member || admin_is_true(budget->values, "default"))
+    if (org_is_record_default(budget->values) || admin_is_true(budget->values, "default"))
         *any_default(a, budget) = budget;
     if (budget->team) {
         budget->next_of_team = a->of_teams;
@@ -104,11 +102,13 @@ void apply_add_sibling(struct apply *a, struct org_record *budget)
 
 enum org_kind apply_subject_kind(yyjson_mut_val *values)
 {
+    if (org_is_record_default(values))
+        return ORG_KINDS;
     if (org_is(values, "scope", "team"))
         return ORG_TEAM;
     if (org_is(values, "scope", "key"))
         return ORG_KEY;
-    if (org_is(values, "scope", "member") && !org_is(values, "subject", "*"))
+    if (org_is(values, "scope", "member"))
         return ORG_MEMBER;
     return ORG_KINDS;
 }

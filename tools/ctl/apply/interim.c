@@ -12,6 +12,8 @@
  */
 #include "tools/ctl/apply/apply.h"
 
+#include "proto/rules/rate_limit.h"
+
 /* ---- budgets ---- */
 
 static bool enforces(yyjson_mut_val *budget)
@@ -131,7 +133,7 @@ static yyjson_mut_val *interim_budget(struct apply *a, const struct apply_change
  * Returns NULL if there is none. */
 static yyjson_mut_val *default_limit(struct apply *a, const struct org_record *r, bool at_the_end)
 {
-    if (!tree_among(org_text(r->values, "scope"), "member customer model provider"))
+    if (!proto_limit_has_default(org_scope(r->values)))
         return NULL;
     const struct org_record each = {
         .kind = r->kind, .values = yyjson_mut_val_mut_copy(a->doc, r->values), .unique_name = ""};

@@ -124,7 +124,7 @@ static struct proto_budget_row row_of(struct apply *a, const struct org_record *
 {
     struct proto_budget_row row = {
         .budget = budget_number(a, budget),
-        .scope = (uint8_t)proto_scope_parse(admin_text_of(budget->values, "scope")),
+        .scope = (uint8_t)org_scope(budget->values),
         .limit = org_limit(budget->values),
         .mode = PROTO_MODE_hard_block,
         .replaceable = admin_is_true(budget->values, "default"),
@@ -179,10 +179,14 @@ static void answer_with_budgets(struct apply *a, struct admin_task *t, const str
         answer_with_budget(a, t, put, r);
 }
 
-static void answer_with_member(struct admin_task *t, const struct org_record *member)
+/* The advice needs only the team of a member or key. */
+static void answer_with_team(struct admin_task *t, const struct org_record *spender)
 {
-    const uint32_t team = (uint32_t)yyjson_mut_get_uint(yyjson_mut_obj_get(member->row, "team"));
-    (void)t->on_row(t, &(union admin_row){.members.team = team});
+    const uint32_t team = (uint32_t)yyjson_mut_get_uint(yyjson_mut_obj_get(spender->row, "team"));
+    if (t->query.head.kind == PROTO_QUERY_keys)
+        (void)t->on_row(t, &(union admin_row){.keys.team = team});
+    else
+        (void)t->on_row(t, &(union admin_row){.members.team = team});
 }
 
 static bool answer_with_prices(struct apply *a, struct admin_task *t)
@@ -213,8 +217,8 @@ static void answer(struct apply *a, struct admin_task *t, const struct org_recor
         answer_with_budgets(a, t, r);
     else if (t->query.head.kind == PROTO_QUERY_prices)
         is_answered = answer_with_prices(a, t);
-    else if (t->query.head.kind == PROTO_QUERY_members)
-        answer_with_member(t, r->subject);
+    else if (t->query.head.kind == PROTO_QUERY_members || t->query.head.kind == PROTO_QUERY_keys)
+        answer_with_team(t, r->subject);
     else
         is_answered = answer_with_usage(a, t);
     t->code = is_answered ? PROTO_OK : PROTO_USAGE_OFF;

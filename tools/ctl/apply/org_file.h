@@ -118,8 +118,10 @@ unsigned org_window_rank(yyjson_mut_val *budget);
 yyjson_mut_val *org_models(yyjson_mut_doc *doc, yyjson_mut_val *list);
 /* Returns a value as one line of text. */
 const char *org_show(yyjson_mut_doc *doc, yyjson_mut_val *value);
-/* Returns whether the rule is for a name that callers send, or for each such name. */
-bool org_has_named_scope(const struct org_record *r);
+/* Returns the rule's scope as in enum proto_scope, or 0. */
+unsigned org_scope(yyjson_mut_val *values);
+/* Returns whether the rule is for each key or for each member. */
+bool org_is_record_default(yyjson_mut_val *values);
 /* Returns scope and subject, as `team "research"`. */
 const char *org_whose(yyjson_mut_doc *doc, const struct org_record *r);
 /* Returns the words that identify a record, as `rate limit of team "research"`. */

@@ -103,9 +103,14 @@ const char *org_show(yyjson_mut_doc *doc, yyjson_mut_val *value)
     return shown;
 }
 
-bool org_has_named_scope(const struct org_record *r)
+unsigned org_scope(yyjson_mut_val *values)
 {
-    return proto_scope_is_named(proto_scope_parse(admin_text_of(r->values, "scope")));
+    return proto_scope_parse(admin_text_of(values, "scope"));
+}
+
+bool org_is_record_default(yyjson_mut_val *values)
+{
+    return proto_scope_has_record_defaults(org_scope(values)) && org_is(values, "subject", "*");
 }
 
 const char *org_whose(yyjson_mut_doc *doc, const struct org_record *r)
@@ -169,7 +174,7 @@ bool org_is_limit_value(const char *field)
 
 static bool can_inherit(const struct org_record *limit)
 {
-    return proto_limit_can_inherit(proto_scope_parse(admin_text_of(limit->values, "scope")),
+    return proto_limit_can_inherit(org_scope(limit->values),
                                    proto_name_trim(admin_text_of(limit->values, "subject")));
 }
 

@@ -48,7 +48,7 @@ static void remark_on(const struct screen *s, yyjson_mut_val *row, const char *w
 const char *cells_subject(const struct screen *s, yyjson_mut_val *row)
 {
     const char *scope = admin_text_of(row, "scope").p;
-    const char *name = first_of(s, row, "email member name selector subject");
+    const char *name = first_of(s, row, "email member name key selector subject");
     if (strcmp(name, "*") == 0 && value_is_set(row, "team_name"))
         return screen_format(s, "each %s of %s", scope, value_text(s, row, "team_name"));
     if (strcmp(name, "*") == 0)
@@ -142,7 +142,7 @@ static const char *state_of_budget(const struct screen *s, yyjson_mut_val *row)
 /* A budget for each member or name has no counter of its own. */
 static void show_fullest(const struct screen *s, yyjson_mut_val *row)
 {
-    const char *fullest = first_of(s, row, "fullest_email fullest_member fullest_name");
+    const char *fullest = first_of(s, row, "fullest_email fullest_member fullest_name fullest_key");
     put(s, row, "spent", "");
     put(s, row, "left", "");
     if (yyjson_mut_get_uint(yyjson_mut_obj_get(row, "refusing_count")) > 1)
@@ -160,7 +160,7 @@ static void show_fullest(const struct screen *s, yyjson_mut_val *row)
 /* Another budget leaves the member less than LEFT says. */
 static void show_binding(const struct screen *s, yyjson_mut_val *row)
 {
-    const char *owner = "the member";
+    const char *owner = screen_format(s, "the %s", value_text(s, row, "binding_scope"));
     if (is(row, "binding_scope", "team"))
         owner = screen_format(s, "team %s", value_text(s, row, "binding_name"));
     else if (is(row, "binding_scope", "org"))
