@@ -5,6 +5,7 @@
 
 #include "proto/base/loopback.h"
 #include "proto/client/recall.h"
+#include "proto/message/edge_settings.h"
 #include "proto/rules/money.h"
 #include "proto/text/text.h"
 
@@ -14,23 +15,53 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* Reads the name of a header, or the prefix of such names. Without the key, `out` stays. */
-static int read_field(struct base_conf *conf, const char *key, char out[EDGE_FIELD_NAME],
-                      char *error)
+/* A row of the table `settings`. */
+struct setting {
+    const char *key;
+    int (*read)(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                char *error);
+    size_t at, size; /* Its value's place in struct edge_config. */
+    /* It decides which budget or guardrail applies to a call, so `status` warns if edges differ. */
+    bool is_shared;
+};
+
+static void *value_of(const struct setting *s, struct edge_config *c)
 {
-    const char *name = base_conf_get(conf, "edge", key);
+    return (char *)c + s->at;
+}
+
+static int read_switch(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                       char *error)
+{
+    return base_conf_bool(conf, "edge", s->key, value_of(s, c), error);
+}
+
+static int read_path(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                     char *error)
+{
+    return base_conf_path_of(conf, "edge", s->key, false, value_of(s, c), error);
+}
+
+/* Reads the name of a header, or the prefix of such names. Without the key, the value stays. */
+static int read_header(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                       char *error)
+{
+    const char *name = base_conf_get(conf, "edge", s->key);
     if (name == NULL)
         return 0;
     const size_t n = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-");
     if (n == 0 || n > EDGE_PREFIX_MAX || name[n] != '\0')
-        return base_conf_fail(conf, "edge", key, error,
+        return base_conf_fail(conf, "edge", s->key, error,
                               "expected 1 to %d characters a-z, 0-9 and '-'", EDGE_PREFIX_MAX);
-    memcpy(out, name, strlen(name) + 1);
+    memset(value_of(s, c), 0, s->size);
+    memcpy(value_of(s, c), name, n);
     return 0;
 }
 
-static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char *error)
+static int read_prefix(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                       char *error)
 {
+    struct edge_field_names *f = &c->fields;
     const struct {
         const char *name;
         char *out;
@@ -54,18 +85,13 @@ static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char 
                   {"user", f->user},
                   {"agent", f->agent},
                   {"env", f->env}};
-    char prefix[EDGE_FIELD_NAME] = "x-holdfast";
-    int rc = read_field(conf, "header_prefix", prefix, error);
+    char prefix[EDGE_FIELD_NAME];
+    const int rc = read_header(conf, s, c, error);
+    memcpy(prefix, f->prefix, sizeof prefix);
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
         snprintf(fields[i].out, EDGE_FIELD_NAME, "%.*s-%s", EDGE_PREFIX_MAX, prefix,
                  fields[i].name);
-    if (rc == 0)
-        rc = read_field(conf, "customer_header", f->customer, error);
-    if (rc == 0)
-        rc = read_field(conf, "user_header", f->user, error);
-    if (rc == 0)
-        rc = read_field(conf, "agent_header", f->agent, error);
-    return rc == 0 ? read_field(conf, "env_header", f->env, error) : rc;
+    return rc;
 }
 
 /* A page reads only the fields that an answer names, and a few standard ones such as its type. */
@@ -96,16 +122,15 @@ static void list_exposed(struct edge_field_names *f)
 }
 
 /* The header fields that name a session, separated by blanks. */
-static int read_sessions(struct base_conf *conf, struct edge_config *c, char *error)
+static int read_sessions(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                         char *error)
 {
     struct edge_field_names *f = &c->fields;
-    const char *list = base_conf_get(conf, "edge", "session_headers");
+    const char *list = base_conf_get(conf, "edge", s->key);
     char preset[2 * EDGE_SESSION_FIELD_NAME], name[EDGE_SESSION_FIELD_NAME + 1];
     int n = 0;
     if (list == NULL) { /* the second is what Claude Code sends */
-        const char *prefix = base_conf_get(conf, "edge", "header_prefix");
-        snprintf(preset, sizeof preset, "%s-session x-claude-code-session-id",
-                 prefix != NULL ? prefix : "x-holdfast");
+        snprintf(preset, sizeof preset, "%s-session x-claude-code-session-id", f->prefix);
         list = preset;
         f->reads_agent_sessions = c->read_client_ids;
     }
@@ -113,7 +138,7 @@ static int read_sessions(struct base_conf *conf, struct edge_config *c, char *er
         size_t good = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-");
         if (name[good] != '\0' || good >= EDGE_SESSION_FIELD_NAME ||
             f->sessions == EDGE_SESSION_FIELDS)
-            return base_conf_fail(conf, "edge", "session_headers", error,
+            return base_conf_fail(conf, "edge", s->key, error,
                                   "expected at most %d names of a-z, 0-9 and '-'",
                                   EDGE_SESSION_FIELDS);
         memcpy(f->session[f->sessions++], name, good + 1);
@@ -144,33 +169,36 @@ static int read_addresses(struct base_conf *conf, struct edge_config *c, char *e
     return rc;
 }
 
-static int read_nm_errors(struct base_conf *conf, struct edge_config *c, char *error)
+static int read_nm_errors(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                          char *error)
 {
-    const char *value = base_conf_get(conf, "edge", "nm_budget_errors");
+    const char *value = base_conf_get(conf, "edge", s->key);
     c->nm_budget_errors = c->nm_exact = value != NULL && strcasecmp(value, "exact") == 0;
     if (c->nm_exact ||
-        base_conf_bool(conf, "edge", "nm_budget_errors", &c->nm_budget_errors, error) == 0)
+        base_conf_bool(conf, "edge", s->key, &c->nm_budget_errors, error) == 0)
         return 0;
-    return base_conf_fail(conf, "edge", "nm_budget_errors", error, "expected true, false or exact");
+    return base_conf_fail(conf, "edge", s->key, error, "expected true, false or exact");
 }
 
-static int read_linger_cost(struct base_conf *conf, struct edge_config *c, char *error)
+static int read_linger_cost(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                            char *error)
 {
-    const char *cost = base_conf_given(conf, "edge", "linger_cost");
+    const char *cost = base_conf_given(conf, "edge", s->key);
     if (cost != NULL && (proto_money_parse(proto_str_of(cost), &c->linger_cost_nanos) < 0 ||
                          c->linger_cost_nanos < 0))
-        return base_conf_fail(conf, "edge", "linger_cost", error, "expected dollars, as 0.01");
+        return base_conf_fail(conf, "edge", s->key, error, "expected dollars, as 0.01");
     return 0;
 }
 
-static int read_foreign_keys(struct base_conf *conf, struct edge_config *c, char *error)
+static int read_foreign_keys(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                             char *error)
 {
     char *path = NULL, why[VAULT_ERROR];
-    int rc = base_conf_path_of(conf, "edge", "foreign_keys", false, &path, error);
+    int rc = base_conf_path_of(conf, "edge", s->key, false, &path, error);
     c->foreign_keys = path != NULL;
     if (c->foreign_keys && vault_read(&c->foreign_secret, path, why) < 0)
         rc =
-            base_conf_fail(conf, "edge", "foreign_keys", error,
+            base_conf_fail(conf, "edge", s->key, error,
                            "expected the file that 'holdfastctl import litellm' has made: %s", why);
     free(path);
     return rc;
@@ -191,13 +219,14 @@ static bool read_secret_alone(struct vault *secret)
     return false;
 }
 
-static int read_providers_key(struct base_conf *conf, struct edge_config *c, char *error)
+static int read_providers_key(struct base_conf *conf, const struct setting *s, struct edge_config *c,
+                              char *error)
 {
     char *path = NULL, why[VAULT_ERROR];
-    int rc = base_conf_path_of(conf, "edge", "providers_key", false, &path, error);
+    int rc = base_conf_path_of(conf, "edge", s->key, false, &path, error);
     c->has_providers_key = path != NULL;
     if (c->has_providers_key && vault_read(&c->providers_key, path, why) < 0)
-        rc = base_conf_fail(conf, "edge", "providers_key", error, "%s", why);
+        rc = base_conf_fail(conf, "edge", s->key, error, "%s", why);
     c->has_secret = c->has_providers_key || read_secret_alone(&c->providers_key);
     free(path);
     return rc;
@@ -231,6 +260,74 @@ static int read_waits(struct base_conf *conf, struct edge_config *c, char *error
                          error);
 }
 
+#define AT(member) offsetof(struct edge_config, member), sizeof(((struct edge_config *)0)->member)
+
+/* The keys of [edge] that are no numbers or addresses, in the order in which they are read. A row
+ * without `read` stands for sections that guard_config.c reads, and its value is their mark. */
+static const struct setting settings[] = {
+    {"header_prefix", read_prefix, AT(fields.prefix), .is_shared = true},
+    {"customer_header", read_header, AT(fields.customer), .is_shared = true},
+    {"user_header", read_header, AT(fields.user), .is_shared = true},
+    {"agent_header", read_header, AT(fields.agent), .is_shared = true},
+    {"env_header", read_header, AT(fields.env), .is_shared = true},
+    {"read_client_ids", read_switch, AT(read_client_ids), .is_shared = true},
+    {"session_headers", read_sessions, AT(fields.session), .is_shared = true},
+    {"foreign_keys", read_foreign_keys, AT(foreign_keys), .is_shared = true},
+    {"linger_cost", read_linger_cost, AT(linger_cost_nanos), .is_shared = false},
+    {"state_dir", read_path, AT(state_dir), .is_shared = false},
+    {"spool_dir", read_path, AT(spool_dir), .is_shared = false},
+    {"share_port", read_switch, AT(share_port), .is_shared = false},
+    {"name_has_address", read_switch, AT(name_has_address), .is_shared = false},
+    {"debug_log", read_switch, AT(debug_log), .is_shared = false},
+    {"client_retries", read_switch, AT(client_retries), .is_shared = false},
+    {"nm_budget_errors", read_nm_errors, AT(nm_budget_errors), .is_shared = false},
+    {"providers_key", read_providers_key, AT(has_providers_key), .is_shared = false},
+    {"litellm_routes", read_switch, AT(litellm_routes), .is_shared = false},
+    {"[pattern]", NULL, AT(guard.patterns_mark), .is_shared = true},
+    {"[moderator]", NULL, AT(guard.moderators_mark), .is_shared = true},
+};
+enum { SETTINGS = sizeof settings / sizeof *settings };
+_Static_assert((int)SETTINGS <= (int)EDGE_SETTINGS_MAX, "each setting has a mark");
+
+static uint64_t mark_of(const struct setting *s, const struct edge_config *c)
+{
+    struct proto_sha256 h;
+    proto_sha256_init(&h);
+    proto_sha256_add(&h, (const char *)c + s->at, s->size);
+    return proto_edge_setting_mark(&h);
+}
+
+/* Some defaults follow from header_prefix. A default has no mark, so that a different prefix is
+ * reported as one setting. */
+static int read_settings(struct base_conf *conf, struct edge_config *c, char *error)
+{
+    (void)snprintf(c->fields.prefix, sizeof c->fields.prefix, "x-holdfast");
+    c->read_client_ids = c->client_retries = true;
+    for (unsigned i = 0; i < SETTINGS && settings[i].read != NULL; i++) {
+        const struct setting *s = &settings[i];
+        const uint64_t of_default = mark_of(s, c);
+        const int rc = s->read(conf, s, c, error);
+        if (rc < 0)
+            return rc;
+        if (base_conf_get(conf, "edge", s->key) != NULL && mark_of(s, c) != of_default)
+            c->marks[i] = mark_of(s, c);
+    }
+    return 0;
+}
+
+void edge_config_put_shared(struct proto_writer *w, const struct edge_config *running,
+                            const struct edge_config *latest)
+{
+    for (unsigned i = 0; i < SETTINGS; i++) {
+        const struct setting *s = &settings[i];
+        struct proto_edge_setting v = {proto_str_of(s->key), running->marks[i]};
+        if (s->read == NULL)
+            v.mark = mark_of(s, latest);
+        if (s->is_shared)
+            proto_edge_setting_put(w, &v);
+    }
+}
+
 static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
 {
     const struct base_conf_number numbers[] = {
@@ -243,17 +340,12 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
         {"max_body", &c->max_body, 32 << 20, 1024, 1 << 30},
         {"spool_max", &c->spool_max, INT64_C(2) << 30, 1024, INT64_C(1) << 40},
     };
-    int rc = read_prefix(conf, &c->fields, error);
+    int rc = read_settings(conf, c, error);
     list_exposed(&c->fields);
     c->sets_max_output = base_conf_given(conf, "edge", "default_max_output") != NULL;
     c->sets_hosted_calls = base_conf_given(conf, "edge", "hosted_calls") != NULL;
     if (rc == 0)
         rc = edge_origins_read(&c->origins, conf, error);
-    c->read_client_ids = true;
-    if (rc == 0)
-        rc = base_conf_bool(conf, "edge", "read_client_ids", &c->read_client_ids, error);
-    if (rc == 0)
-        rc = read_sessions(conf, c, error);
     if (rc == 0)
         rc = read_addresses(conf, c, error);
     if (rc == 0)
@@ -262,29 +354,6 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
         rc = read_waits(conf, c, error);
     if (rc == 0)
         rc = read_memory(conf, c, error);
-    if (rc == 0)
-        rc = read_linger_cost(conf, c, error);
-    if (rc == 0)
-        rc = base_conf_path_of(conf, "edge", "state_dir", false, &c->state_dir, error);
-    if (rc == 0)
-        rc = base_conf_path_of(conf, "edge", "spool_dir", false, &c->spool_dir, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, "edge", "share_port", &c->share_port, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, "edge", "name_has_address", &c->name_has_address, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, "edge", "debug_log", &c->debug_log, error);
-    c->client_retries = true;
-    if (rc == 0)
-        rc = base_conf_bool(conf, "edge", "client_retries", &c->client_retries, error);
-    if (rc == 0)
-        rc = read_nm_errors(conf, c, error);
-    if (rc == 0)
-        rc = read_foreign_keys(conf, c, error);
-    if (rc == 0)
-        rc = read_providers_key(conf, c, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, "edge", "litellm_routes", &c->litellm_routes, error);
     return rc;
 }
 

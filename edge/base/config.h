@@ -27,10 +27,13 @@ enum {
     EDGE_SESSION_FIELDS = 4,                /* header fields that may name a session */
     EDGE_SESSION_FIELD_NAME = 64,           /* of one, with the NUL */
     EDGE_EXPOSED_BYTES = 1536,              /* enough for all names, with the longest prefix */
+    EDGE_SETTINGS_MAX = 24,                 /* rows of the table in config.c */
+    EDGE_SHARED_SETTINGS_BYTES = 512,       /* of what edge_config_put_shared writes */
 };
 
 /* The names of our own HTTP header fields: header_prefix and what they are. */
 struct edge_field_names {
+    char prefix[EDGE_FIELD_NAME];
     /* of answers */
     char cost[EDGE_FIELD_NAME]; /* "x-holdfast-request-cost" */
     char receipt[EDGE_FIELD_NAME];
@@ -126,6 +129,7 @@ struct edge_config {
     struct sso_config sso;
     struct edge_billing_config billing;
     struct edge_batches_config batches;
+    uint64_t marks[EDGE_SETTINGS_MAX]; /* by row of the table in config.c; 0: the default value */
     struct base_buf fixed; /* "[edge] listen\0VALUE\0" for each key that needs a restart */
     _Atomic unsigned generations; /* that use it (edge/exchange/generation.h) */
 };
@@ -136,6 +140,10 @@ __attribute__((warn_unused_result)) int edge_config_load(struct edge_config **ou
 void edge_config_free(struct edge_config *config); /* wipes the API keys */
 /* Frees its targets and its guard, and leaves them empty. */
 void edge_config_retire(struct edge_config *config);
+/* Writes the settings that all edges must share (proto/message/edge_settings.h). A reload changes
+ * [pattern] and [moderator] but not [edge], so they come from `latest` and `running`. */
+void edge_config_put_shared(struct proto_writer *w, const struct edge_config *running,
+                            const struct edge_config *latest);
 /* Whether `fresh` has changed something that only a start takes over. `names` then lists the keys. */
 bool edge_config_needs_restart(const struct edge_config *running, const struct edge_config *fresh,
                                char names[BASE_CONF_ERROR]);

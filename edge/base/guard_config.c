@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/base/guard_config.h"
 
+#include "proto/message/edge_settings.h"
 #include "proto/text/printed.h"
 
 #include <ctype.h>
@@ -91,6 +92,25 @@ static void set_mark(struct edge_moderator *m)
     proto_sha256_out(&h, &m->mark);
 }
 
+/* The marks of several sections are added up, so that their order does not matter. */
+static uint64_t mark_of(const char *const *texts, size_t n)
+{
+    struct proto_sha256 h;
+    proto_sha256_init(&h);
+    for (size_t i = 0; i < n; i++)
+        proto_sha256_add(&h, texts[i], strlen(texts[i]) + 1);
+    return proto_edge_setting_mark(&h);
+}
+
+/* Each edge may reach a moderator at its own address. The first moderator is the default. */
+static void add_moderator_mark(struct edge_guard_config *c, const struct edge_moderator *m)
+{
+    const char kind[] = {(char)('0' + m->kind), '\0'};
+    const char *const texts[] = {
+        m->provider.name, kind, m->model, m->instructions, m->options, c->moderators[0].provider.name};
+    c->moderators_mark += mark_of(texts, sizeof texts / sizeof *texts);
+}
+
 static int read_moderator(struct edge_guard_config *c, struct base_conf *conf, const char *section,
                           const char *name, char *error)
 {
@@ -101,8 +121,10 @@ static int read_moderator(struct edge_guard_config *c, struct base_conf *conf, c
     int rc = read_kind(m, conf, section, error);
     if (rc == 0)
         rc = edge_provider_read(&m->provider, conf, section, name, error);
-    if (rc == 0)
+    if (rc == 0) {
         set_mark(m);
+        add_moderator_mark(c, m);
+    }
     int64_t *timeout_ms = &m->provider.server.request_timeout_ms;
     *timeout_ms = 2000;
     /* Six questions in a row must fit the margin by which a hold outlives its call. */
@@ -124,8 +146,9 @@ static int read_patterns(struct edge_guard_config *c, struct base_conf *conf, ch
                                   EDGE_PATTERNS_MAX);
         sections[n] = section;
         patterns[n].name = name;
-        if (base_conf_need(conf, section, "expression", &patterns[n++].expression, error) < 0)
+        if (base_conf_need(conf, section, "expression", &patterns[n].expression, error) < 0)
             return -EINVAL;
+        c->patterns_mark += mark_of((const char *const[]){name, patterns[n++].expression}, 2);
     }
     if (n == 0 || (c->patterns = edge_scan_patterns_new(patterns, n, why)) != NULL)
         return 0;

@@ -28,6 +28,7 @@ struct edge_guard_config {
     struct edge_moderator moderators[EDGE_MODERATORS_MAX];
     unsigned n_moderators;
     struct edge_scan_list *patterns; /* NULL: there are none */
+    uint64_t patterns_mark, moderators_mark; /* See proto/message/edge_settings.h. */
 };
 
 /* *c is zero before, and must be closed in any case. 0, or a negative errno and `error`. */

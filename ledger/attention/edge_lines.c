@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/attention/edge_lines.h"
 
+#include "ledger/attention/setting_lines.h"
 #include "ledger/core/catalogue.h"
 #include "proto/status/health.h"
 #include "proto/text/printed.h"
@@ -139,6 +140,7 @@ void edge_lines_add(struct attention_list *list, const struct reports *reports,
 {
     bool any_serves = false;
     add_providers(list, reports);
+    setting_lines_add(list, reports);
     for (unsigned i = 0; i < PROTO_EDGES_MAX; i++) {
         const struct proto_edge_row *edge = reports_edge(reports, i);
         if (edge == NULL)

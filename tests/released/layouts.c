@@ -8,6 +8,7 @@
 #include "ledger/core/record.h"
 #include "ledger/usage/fact.h"
 #include "proto/message/batch.h"
+#include "proto/message/edge_settings.h"
 #include "proto/message/envelope.h"
 #include "proto/message/guard_offer.h"
 #include "proto/message/lone.h"

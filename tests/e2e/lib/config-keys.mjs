@@ -25,8 +25,9 @@ const OTHER_SECTION = { expression: 'pattern' };
 
 // The ways in which the source reads a key.
 const GETTER = /base_conf_(?:get|given|need|int|text|bool|path_of|address)\([^,]+,\s+(?:"(?<section>\w+)"|[^,]+),\s+"(?<key>\w+)"/g;
-const WRAPPER = /\bread_(?:field|listen|secret|text)\((?:\w+,\s+)+"(?<key>\w+)"/g;
+const WRAPPER = /\bread_(?:listen|secret|text)\((?:\w+,\s+)+"(?<key>\w+)"/g;
 const PATH_ROW = /\{"(?<key>\w+)", &c->\w+\}(?=[^]*?base_conf_path_of\(\w+, "(?<section>\w+)")/g;
+const SETTING_ROW = /\{"(?<key>\w+)", read_\w+, AT\(/g;
 const CONSTANT = /const char key\[\] = "(?<key>\w+)"/gi;
 const SECRET = /edge_secret_read\([^"]+"(?<key>\w+)"/g;
 const NUMBER_ROW = /\{"(?<key>\w+)", &[^,}]+, (?<preset>[^,]+), (?<least>[^,]+), (?<most>[^}]+)\}/g;
@@ -65,6 +66,6 @@ export function numericKeys() {
 /** The keys that the readers ask for by name. */
 export function namedKeys() {
     const secrets = findAll(SECRET).map(idOf).flatMap((id) => [`${id}_file`, `${id}_env`]);
-    const others = [GETTER, WRAPPER, PATH_ROW, CONSTANT].flatMap(findAll).map(idOf);
+    const others = [GETTER, WRAPPER, PATH_ROW, SETTING_ROW, CONSTANT].flatMap(findAll).map(idOf);
     return [...new Set(others), ...secrets];
 }
