@@ -7,15 +7,20 @@
 #include "proto/admin/json.h"
 #include "proto/rules/money.h"
 
+static bool is_keys_own(const struct proto_budget_row *b)
+{
+    return b->scope == PROTO_SCOPE_key && b->selector.n == 0;
+}
+
 static void on_budgets(struct admin_call *c, const struct ledger_answer *a)
 {
     struct proto_budget_row binding;
-    if (admin_binding_find(*a->answer, &binding) && binding.scope != PROTO_SCOPE_key)
+    if (admin_binding_find(*a->answer, &binding) && !is_keys_own(&binding))
         admin_binding_write(c->doc, c->out, &binding);
     litellm_next(c->own);
 }
 
-/* `max_budget` is the key's own. A personal key that asks about itself may have less left. */
+/* `max_budget` is the key's own. A key that asks about itself may have less left. */
 static void read_binding(struct litellm_job *j)
 {
     if (j->own_key == 0) {

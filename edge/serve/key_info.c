@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * It asks the ledger three things in turn: whoami, keys, budgets. The ledger gives a key only the rows
- * about itself. A child key may read only its own row, which is shown like a key with one budget.
+ * about itself. A child key may read only its own row, which is shown like a key with one budget, and
+ * the budgets of its fixed customer.
  */
 #include "edge/serve/key_info.h"
 
@@ -29,6 +30,7 @@ struct info {
     yyjson_mut_val *out, *budgets;
     yyjson_mut_val *models; /* that all lists allow; NULL: at most the key's own applies */
     const struct proto_identity *who; /* only while `models` is made */
+    struct proto_budget_row own;      /* A child key's own budget; its scope is 0 for other keys. */
     bool for_claude_code;             /* The response has only the budget that binds. */
 };
 
@@ -110,16 +112,18 @@ static void on_budgets(void *arg, const struct ledger_answer *a)
 {
     struct info *i = arg;
     union admin_row row;
-    struct proto_budget_row binding;
+    struct proto_budget_row least;
     if (!has_rows(i, a))
         return;
-    const bool is_bound = admin_binding_find(*a->answer, &binding);
+    const struct proto_budget_row *binding = i->own.scope != 0 ? &i->own : NULL;
+    if (admin_binding_find(*a->answer, &least) && admin_binding_is_tighter(&least, binding))
+        binding = &least;
     for (uint32_t k = 0; k < a->answer->n && next_row(i, a, &row); k++) {
         const unsigned scope = row.budgets.scope;
-        if (!row.budgets.deleted && (scope == PROTO_SCOPE_key || scope == PROTO_SCOPE_member))
+        if (scope != PROTO_SCOPE_team && scope != PROTO_SCOPE_org) /* These can only be `binding`. */
             put_budget(i, &row.budgets);
     }
-    put_binding(i, is_bound ? &binding : NULL);
+    put_binding(i, binding);
     finish(i, NULL);
 }
 
@@ -127,6 +131,8 @@ static void put_key(struct info *i, const struct proto_key_row *key)
 {
     if (key != NULL)
         admin_write_fields(i->doc, i->out, of_key, key, NULL);
+    if (key != NULL && key->customer.n > 0)
+        admin_put_text(i->doc, i->out, "customer", key->customer);
     if (i->models != NULL)
         yyjson_mut_obj_put(i->out, yyjson_mut_str(i->doc, "models"), i->models);
     i->budgets = yyjson_mut_obj_add_arr(i->doc, i->out, "budgets");
@@ -161,24 +167,24 @@ static void put_child(struct info *i, const struct proto_child_row *child)
 {
     struct proto_key_row key = {.key = child->key,
                                 .label = child->label,
+                                .customer = child->customer,
                                 .models.n = child->models.n,
                                 .expires_us = child->expires_us,
                                 .spent = child->spent};
-    const struct proto_budget_row budget = {.scope = PROTO_SCOPE_key,
-                                            .label = child->label,
-                                            .mode = PROTO_MODE_hard_block,
-                                            .window = PROTO_WINDOW_absolute,
-                                            .limit = child->budget,
-                                            .spent = child->spent,
-                                            .held = child->held,
-                                            .set_aside = child->kept,
-                                            .written_off = child->written_off,
-                                            .left = MAX(child->left - child->kept, 0)};
+    i->own = (struct proto_budget_row){.scope = PROTO_SCOPE_key,
+                                       .label = admin_copy(i->doc, child->label),
+                                       .mode = PROTO_MODE_hard_block,
+                                       .window = PROTO_WINDOW_absolute,
+                                       .limit = child->budget,
+                                       .spent = child->spent,
+                                       .held = child->held,
+                                       .set_aside = child->kept,
+                                       .written_off = child->written_off,
+                                       .left = MAX(child->left - child->kept, 0)};
     memcpy(key.models.e, child->models.e, child->models.n * sizeof *key.models.e);
     yyjson_mut_obj_add_uint(i->doc, i->out, "child", child->child);
     put_key(i, &key);
-    put_budget(i, &budget);
-    put_binding(i, &budget);
+    put_budget(i, &i->own);
 }
 
 static void on_child(void *arg, const struct ledger_answer *a)
@@ -187,8 +193,17 @@ static void on_child(void *arg, const struct ledger_answer *a)
     union admin_row row;
     if (!has_rows(i, a))
         return;
-    if (next_row(i, a, &row))
-        put_child(i, &row.child);
+    if (!next_row(i, a, &row)) {
+        finish(i, NULL);
+        return;
+    }
+    put_child(i, &row.child);
+    if (row.child.customer.n > 0 &&
+        ledger_client_level(i->ctx->ledger) >= PROTO_LEVEL_KEY_CUSTOMER) {
+        ask(i, PROTO_QUERY_left, on_budgets);
+        return;
+    }
+    put_binding(i, &i->own);
     finish(i, NULL);
 }
 

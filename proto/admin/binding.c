@@ -29,16 +29,32 @@ static bool caps_all(const struct proto_budget_row *b)
            b->models.n == 0;
 }
 
+static int64_t end_of(const struct proto_budget_row *b)
+{
+    return b->reset_us != 0 ? b->reset_us : INT64_MAX;
+}
+
+/* Of two budgets that have the same left, the later reset says when there is more. */
+bool admin_binding_is_tighter(const struct proto_budget_row *b,
+                              const struct proto_budget_row *binding)
+{
+    if (!caps_all(b))
+        return false;
+    if (binding == NULL || b->left < binding->left)
+        return true;
+    return b->left == binding->left && end_of(b) > end_of(binding);
+}
+
 bool admin_binding_find(struct proto_answer answer, struct proto_budget_row *binding)
 {
     bool found = false;
     struct proto_str bytes;
     union admin_row row;
     for (uint32_t i = 0; i < answer.n && proto_answer_row(&answer, &bytes); i++) {
-        if (!admin_row_get(PROTO_QUERY_budgets, bytes, &row) || !caps_all(&row.budgets))
+        if (!admin_row_get(PROTO_QUERY_budgets, bytes, &row) ||
+            !admin_binding_is_tighter(&row.budgets, found ? binding : NULL))
             continue;
-        if (!found || row.budgets.left < binding->left)
-            *binding = row.budgets;
+        *binding = row.budgets;
         found = true;
     }
     return found;
@@ -59,6 +75,8 @@ static const char *owner_of(const struct proto_budget_row *b)
         return "your team's";
     case PROTO_SCOPE_member:
         return "your";
+    case PROTO_SCOPE_customer:
+        return "this customer's";
     default:
         return "this key's";
     }

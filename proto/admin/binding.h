@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Tells an API key which budget binds it: of its hard limits on all models, the one with the least
- * left. The rows come from the query `budgets` with PROTO_BUDGETS_WIDER.
+ * left. The rows come from the query `left`, or `budgets` with PROTO_BUDGETS_WIDER.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_BINDING_H
 #define HOLDFAST_PROTO_ADMIN_BINDING_H
@@ -11,6 +11,9 @@
 /* The fields of a budget that a key is shown. */
 extern const struct admin_field admin_budget_of_key[];
 
+/* Returns whether b binds more than `binding`, which is NULL if no budget binds so far. */
+bool admin_binding_is_tighter(const struct proto_budget_row *b,
+                              const struct proto_budget_row *binding);
 /* Reads the answer's rows, to which *binding then points. Returns false if no budget binds the key. */
 bool admin_binding_find(struct proto_answer answer, struct proto_budget_row *binding);
 /* Rounds down to a cent. Less than a cent keeps six decimals. */

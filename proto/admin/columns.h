@@ -32,7 +32,7 @@ static inline bool admin_is_fixed_column(const struct admin_operation *op,
                strcmp(f->name, "refusal_mail") != 0;
     case PROTO_QUERY_keys:
         return strcmp(f->name, "children") != 0 && strcmp(f->name, "has_children") != 0 &&
-               strcmp(f->name, "blocked_by") != 0;
+               strcmp(f->name, "blocked_by") != 0 && strcmp(f->name, "customer") != 0;
     case PROTO_QUERY_invites:
         return strcmp(f->name, "lead") != 0 && strcmp(f->name, "finance") != 0;
     case PROTO_QUERY_usage:

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/admin/left.h"
 #include "proto/admin/nouns.h"
 
 #include "proto/base/random.h"
@@ -11,6 +12,8 @@
     ADMIN(message, "label", label, TEXT,                                                           \
           "a label, which other commands accept as the name of the key"),                          \
         ADMIN(message, "env", env, TEXT, "the key's environment, such as prod or staging"),        \
+        ADMIN(message, "customer", customer, TEXT,                                                 \
+              "the customer that all calls of the key and its child keys count towards"),          \
         ADMIN(message, "expires", expires_us, TIME,                                                \
               "when the key expires: a date, a time, a duration such as 30d or 12h, or never "     \
               "(default:\tnever)"),                                                                \
@@ -72,7 +75,10 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(key_row, has_children, SWITCH),
     ADMIN(key_row, "blocked_by", blocked_by, NAMED, NULL, .name_of = proto_blocker_name,
           .detail = true),
+    ADMIN_SPARSE(key_row, customer, TEXT),
     {0}};
+static const struct admin_field show[] = {
+    ADMIN(query_head, "key", of, KEY, "the key", .must = true), {0}};
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER, "only the personal keys of this member (or 'me')"),
     ADMIN_LABEL_FILTER("keys"),
@@ -154,6 +160,11 @@ static const struct admin_operation operations[] = {
      .example = "--label notebook --budget 50"},
     {"list", "Lists the keys of an organisation, without their secrets.", .query = PROTO_QUERY_keys,
      .fields = list, .keeps = keeps, .row = row, .rows = "keys"},
+    {"show", "Shows a key, what it has left, and the budgets that bind it.",
+     .query = PROTO_QUERY_caller, .fields = show, .row = row, .run = admin_left_run,
+     .notes = "A call can also meet the budgets of its model and provider, and of the names that it "
+              "sends.",
+     .example = "--key notebook"},
     {"set", "Changes the specified settings of a key, keeping its secret.", ADMIN_CHANGE(key_set),
      .fields = set, .complete = complete_set,
      .notes =

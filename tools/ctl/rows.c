@@ -69,6 +69,8 @@ static void show_causes(yyjson_mut_val *rows)
 void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
                         const struct proto_query *query)
 {
+    static const char *const of_caller[] = {"budget", "scope", "name",  "window", "limit",  "spent",
+                                            "held",   "left",  "reset", "mode",   "models", NULL};
     static const char *columns[ADMIN_FIELDS_MAX + 3];
     yyjson_mut_val *rows = yyjson_mut_obj_get(c->out, op->rows);
     const bool on_terminal = isatty(STDOUT_FILENO);
@@ -105,6 +107,10 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
         ctl_child_tree(c->doc, rows);
     c->table = op->rows;
     c->columns = columns;
+    if (op->query == PROTO_QUERY_caller) {
+        c->table = "budgets";
+        c->columns = of_caller;
+    }
 }
 
 /* ---- reports ---- */

@@ -144,20 +144,21 @@ static void change_models(struct admin_preview *p)
                    PREVIEW_STR(team.name));
 }
 
-static void change_env(struct admin_preview *p)
+/* The key's environment or customer changes. */
+static void change_name(struct admin_preview *p, uint8_t scope, struct proto_str before,
+                        struct proto_str after)
 {
-    const struct proto_str env = proto_name_trim(p->before.keys.env);
-    const struct proto_str new_env = proto_name_trim(p->after.keys.env);
-    if (env.n == 0 || proto_str_eq(env, new_env))
+    const struct proto_str name = proto_name_trim(before);
+    const struct proto_str new_name = proto_name_trim(after);
+    if (name.n == 0 || proto_str_eq(name, new_name))
         return;
-    const struct admin_subject whose = {.scope = PROTO_SCOPE_env, .selector = env};
+    const struct admin_subject whose = {.scope = scope, .selector = name};
     const struct preview_rows *budgets = preview_about(p, PROTO_QUERY_budgets, whose);
     PREVIEW_EACH (row, budgets) {
         const struct proto_budget_row *b = &row.budgets;
         const bool is_for_keys_team = b->team == 0 || b->team == p->before.keys.team;
-        const bool loses_each = admin_budget_is_for_each(b) && new_env.n == 0 && is_for_keys_team;
-        if (b->deleted || b->scope != PROTO_SCOPE_env ||
-            !(loses_each || proto_str_eq(b->selector, env)))
+        const bool loses_each = admin_budget_is_for_each(b) && new_name.n == 0 && is_for_keys_team;
+        if (b->deleted || b->scope != scope || !(loses_each || proto_str_eq(b->selector, name)))
             continue;
         const struct admin_notice effect = {.kind = PREVIEW_RULE_ENDS,
                                             .subject =
@@ -189,7 +190,8 @@ void preview_key_set(struct admin_preview *p)
         block(p);
     }
     change_models(p);
-    change_env(p);
+    change_name(p, PROTO_SCOPE_env, before->env, after->env);
+    change_name(p, PROTO_SCOPE_customer, before->customer, after->customer);
 }
 
 void preview_key_revoke(struct admin_preview *p)

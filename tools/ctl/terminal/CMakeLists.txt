@@ -3,6 +3,6 @@
 add_library(holdfast_terminal STATIC document.c screen.c table.c value.c)
 target_link_libraries(holdfast_terminal PUBLIC holdfast_admin)
 
-target_sources(holdfast_ctl PRIVATE answer.c cells.c change.c ended_holds.c lists.c status.c
+target_sources(holdfast_ctl PRIVATE answer.c cells.c change.c ended_holds.c left.c lists.c status.c
     wording.c)
 target_link_libraries(holdfast_ctl PUBLIC holdfast_terminal)

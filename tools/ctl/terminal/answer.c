@@ -6,6 +6,7 @@
 #include "proto/text/str.h"
 #include "tools/ctl/terminal/cells.h"
 #include "tools/ctl/terminal/document.h"
+#include "tools/ctl/terminal/left.h"
 #include "tools/ctl/terminal/lists.h"
 #include "tools/ctl/terminal/wording.h"
 
@@ -63,6 +64,8 @@ void terminal_adapt(struct ctl *c, const struct admin_operation *op)
         out_text(c, c->out, "legend", list_hide_ended(&s, yyjson_mut_obj_get(c->out, op->rows)));
     if (op->query == PROTO_QUERY_budget)
         adapt_budget(c, &s);
+    if (op->query == PROTO_QUERY_caller)
+        left_adapt(c, &s);
     if (op->query == PROTO_QUERY_member_budgets)
         list_put_refused_first(&s, yyjson_mut_obj_get(c->out, op->rows));
     if (op->query == PROTO_QUERY_orgs)
