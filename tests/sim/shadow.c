@@ -282,6 +282,9 @@ static uint32_t level_of_fields(const struct proto_command *c)
         return 21;
     if (shadow_inherits_is_new(c))
         return 21;
+    if ((c->head.kind == PROTO_CMD_key_create && key->customer.n > 0) ||
+        (c->head.kind == PROTO_CMD_key_set && c->body.key_set.customer.n > 0))
+        return 21;
     if (c->head.kind == PROTO_CMD_reserve && c->body.reserve.share != 0)
         return 21;
     if (c->head.kind == PROTO_CMD_budget_put && budget->recount)

@@ -86,7 +86,7 @@ struct shadow_key {
     uint32_t daily_cuts;     /* 0: it has no children and pays no tools */
     int64_t overlap_ends_us; /* of its last rotation, on the clock */
     int64_t old_overlap_us;  /* the same below level 11, as a time of day; 0: none */
-    struct shadow_name env, label;
+    struct shadow_name env, customer, label;
 };
 
 /* Sorted, and each once. */

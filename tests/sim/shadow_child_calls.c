@@ -36,13 +36,18 @@ int64_t shadow_child_left(const struct shadow_child *child)
     return left > 0 ? (int64_t)left : 0;
 }
 
-void shadow_child_rename(const struct shadow_child *child, struct proto_reserve *v)
+void shadow_rename(const struct shadow_key *root, const struct shadow_child *child,
+                   struct proto_reserve *v)
 {
     struct proto_str *const names[] = {&v->customer, &v->user, &v->agent, &v->session, &v->env};
     for (const struct shadow_child *k = child; k; k = k->parent)
         for (unsigned i = 0; i < SHADOW_CHILD_NAMES; i++)
             if (k->name[i].s[0])
                 *names[i] = proto_str_of(k->name[i].s);
+    if (root->env.s[0])
+        v->env = proto_str_of(root->env.s);
+    if (root->customer.s[0])
+        v->customer = proto_str_of(root->customer.s);
 }
 
 /* A child's budget refuses like an absolute budget of its root. */

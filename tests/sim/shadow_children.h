@@ -53,7 +53,9 @@ struct shadow_sums shadow_child_sums(const struct shadow_child *child);
 /* Whether the hold has a child, and the ledger still has that child and its ancestors. */
 bool shadow_children_are_known(const struct shadow *s, const struct shadow_hold *h);
 int64_t shadow_child_left(const struct shadow_child *child);
-void shadow_child_rename(const struct shadow_child *child, struct proto_reserve *v);
+/* Gives the call the names that its child key, its ancestors and its root have fixed. */
+void shadow_rename(const struct shadow_key *root, const struct shadow_child *child,
+                   struct proto_reserve *v);
 /* Checks the child's own budget. inside: the amount was set aside in it. */
 unsigned shadow_child_check(const struct shadow *s, const struct shadow_child *child,
                             int64_t amount, bool inside, bool running, struct proto_result *r);

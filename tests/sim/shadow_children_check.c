@@ -36,10 +36,8 @@ static struct proto_child_row row_of(const struct shadow_child *k)
     const struct shadow *s = &w.shadow;
     const struct shadow_sums sum = shadow_child_sums(k);
     struct proto_reserve names = {0};
-    shadow_child_rename(k, &names);
     const struct shadow_key *root = &s->org[k->cred.org].key[k->cred.key];
-    if (root->env.s[0])
-        names.env = proto_str_of(root->env.s);
+    shadow_rename(root, k, &names);
     const bool is_released = k->released && state_of(k) == PROTO_CHILD_active;
     return (struct proto_child_row){
         .child = k->number,

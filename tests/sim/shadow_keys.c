@@ -207,6 +207,7 @@ static void key_create(struct shadow *s, unsigned org, const struct shadow_sende
                                             .only = shadow_only_entry(v->models.n, v->models.e),
                                             .expires_us = v->expires_us,
                                             .env = shadow_name_of(v->env),
+                                            .customer = shadow_name_of(shadow_trim(s, v->customer)),
                                             .label = shadow_name_of(v->label)};
     if (shadow_level(s) >= 11 && !v->no_children)
         o->key[o->keys].daily_cuts = v->children ? v->children : 100000;
@@ -310,6 +311,8 @@ static void key_set(struct shadow *s, unsigned org, const struct shadow_sender *
     }
     if (c->given == 0 || c->given & 4)
         k->env = shadow_name_of(c->env);
+    if (c->given >> offsetof(struct proto_key_set_nth, customer) & 1)
+        k->customer = shadow_name_of(shadow_trim(s, c->customer));
     if (c->given == 0 || c->given & 8)
         k->expires_us = c->expires_us;
     if (c->given == 0 || c->given & 16)

@@ -793,6 +793,8 @@ void make_key(unsigned org)
             c.body.key_create.no_children = one_in(4);
         }
         c.body.key_create.env = pick_name(envs, 4);
+        if (w.shadow.index > 8 && later_field(21))
+            c.body.key_create.customer = pick_name(customers, 5);
         c.body.key_create.expires_us = one_in(6) ? w.clock_us + 20 * DAY : 0;
         c.body.key_create.models.n = one_in(4);
         c.body.key_create.models.e[0].model = or_called_name(proto_str_of("model-a"));
@@ -803,6 +805,10 @@ void make_key(unsigned org)
                                                 .env = pick_name(envs, 4),
                                                 .expires_us = one_in(6) ? w.clock_us + 20 * DAY : 0,
                                                 .given = one_in(2) ? (uint32_t)rnd(32) : 0};
+        if (later_field(21)) {
+            c.body.key_set.customer = pick_name(customers, 5);
+            c.body.key_set.given |= (uint32_t)rnd(2) << offsetof(struct proto_key_set_nth, customer);
+        }
         c.body.key_set.models.n = one_in(4);
         c.body.key_set.models.e[0].model = proto_str_of(w.shadow.index % 2 ? "model-a" : "*-a");
     } else if (one_in(3)) {

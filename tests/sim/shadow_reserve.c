@@ -557,7 +557,7 @@ void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *wh
     memset(&ch, 0, sizeof ch);
     ch.child = who->child;
     struct proto_command renamed = *c;
-    shadow_child_rename(who->child, &renamed.body.reserve);
+    shadow_rename(&s->org[org].key[who->key], who->child, &renamed.body.reserve);
     c = &renamed;
     if (reserve_again(s, org, c, digest, r) || made_before(s, org, who, c, r)) {
         set_apart(s, who, r);
@@ -606,8 +606,10 @@ bool shadow_is_used_up(struct shadow *s, const struct proto_reserve *c,
     const struct proto_candidate model = shadow_plain(&call, admitted->candidate);
     struct shadow_line line[SHADOW_LINES];
     unsigned n;
+    const struct shadow_child *child = NULL;
     if (admitted->child != 0)
-        shadow_child_rename(shadow_child_find(s, org, admitted->child), &call);
+        child = shadow_child_find(s, org, admitted->child);
+    shadow_rename(&s->org[org].key[admitted->key], child, &call);
     (void)shadow_collect_model(s, org, admitted->key, &call, &model, NULL, line, &n);
     for (const struct shadow_line *l = line; l < line + n; l++) {
         const struct shadow_counter *counter = l->counter;

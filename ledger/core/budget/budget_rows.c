@@ -228,8 +228,6 @@ static bool key_may_see(struct page *p, const struct core_subject *s, const stru
 static void list_in_scope(struct page *p, const struct core_subject *s,
                           struct core_budget_matches *matches, uint8_t scope)
 {
-    if (scope == PROTO_SCOPE_key && s->key == 0)
-        return;
     for (uint32_t i = 0; i < matches->n; i++) {
         struct core_budget_match *match = &matches->e[i];
         if (match->budget->scope != scope || match->replaced)
@@ -239,18 +237,19 @@ static void list_in_scope(struct page *p, const struct core_subject *s,
     }
 }
 
-/* The list comes from the walk that admits a call. The narrowest budgets come first. */
+/* The list comes from the walk that admits a call. The key's budgets come first, and the org's last. */
 static void read_left(struct page *p)
 {
-    static const uint8_t scopes[] = {PROTO_SCOPE_key, PROTO_SCOPE_member, PROTO_SCOPE_customer,
-                                     PROTO_SCOPE_env, PROTO_SCOPE_team,   PROTO_SCOPE_org};
     struct core_caller caller;
     struct core_budget_matches matches;
     if (!core_caller_find(p, &caller) || caller.subject.apikey->revoked)
         return;
     core_budget_match_all(p->m, &caller.subject, &matches);
-    for (size_t i = 0; i < sizeof scopes; i++)
-        list_in_scope(p, &caller.subject, &matches, scopes[i]);
+    if (caller.subject.key != 0)
+        list_in_scope(p, &caller.subject, &matches, PROTO_SCOPE_key);
+    for (uint8_t scope = PROTO_SCOPE_LAST; scope > 0; scope--)
+        if (scope != PROTO_SCOPE_key)
+            list_in_scope(p, &caller.subject, &matches, scope);
 }
 
 const struct core_reader core_read_left = {.rows = read_left};
