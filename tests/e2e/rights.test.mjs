@@ -86,6 +86,8 @@ const RIGHTS = [
         'channels', 'alerts', 'facts', 'live', 'gaps', 'provisional', 'attention', 'member_budgets', 'refusing']],
     [READERS, ['usage', 'calls'], { http: { may: [...READERS, ...KEYS] } }], // for a key, the edge asks about that key
     [[...READERS, ...KEYS], ['keys', 'notes', 'calendar', 'budgets', 'budget', 'usage of the own key', 'calls of the own key']],
+    [READERS, ['caller', 'caller by name']],
+    [[...READERS, ...CALLERS], ['left']], // A key always gets the rows about itself.
     [[...READERS, 'shared key'], ['usage of the shared key', 'calls of the shared key']],
     [[...READERS, 'shared key'], ['budget of the shared key'], { but: { BUDGET_UNKNOWN: otherKeys('shared key') } }],
     [[...READERS, 'people service'], ['orgs', 'teams']],
