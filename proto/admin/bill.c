@@ -190,7 +190,7 @@ static void add_cost(const struct sheet *s, const struct proto_call_row *row,
     add_amount(s, "earlier", "charged earlier, when the hold expired", given_back);
 }
 
-void admin_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_call_row *row)
+void admin_call_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_call_row *row)
 {
     struct proto_reader in = proto_reader_over(row->bill.n > 0 ? row->bill.p : "", row->bill.n);
     struct proto_bill bill;

@@ -271,7 +271,7 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
     if (op->query == PROTO_QUERY_calls)
         explain_call(doc, to, &row->calls);
     if (op->query == PROTO_QUERY_calls && proto_usage_searches(&q->usage))
-        admin_bill_write(doc, to, &row->calls);
+        admin_call_bill_write(doc, to, &row->calls);
     if (op->query == PROTO_QUERY_audit)
         name_person(doc, to, &row->audit);
     if (opened)
