@@ -15,6 +15,7 @@
 #define HOLDFAST_LEDGER_CORE_MONTH_H
 
 #include "ledger/core/state.h"
+#include "proto/message/month.h"
 
 /* Adds a month record for the current time, and makes it the org's open month. The new month begins
  * on the org's billing day, or when the previous open month ended if that was later.
@@ -104,5 +105,13 @@ int32_t core_month_name_now(struct core_machine *m, const struct core_org *org);
  * month record. */
 struct proto_span core_month_window(struct core_machine *m, const struct core_org *org,
                                     int32_t name);
+
+/* ---- for an audit ---- */
+/* Returns the billing month for which a transfer counts now, in months since January 1970. */
+int32_t core_month_present(struct core_machine *m, const struct proto_uuid *org_id,
+                           const struct core_org *org);
+/* Returns the answer of the query `month`. */
+struct proto_month_row core_month_row(struct core_machine *m, const struct proto_uuid *org_id,
+                                      struct core_org *org, int32_t name);
 
 #endif

@@ -97,15 +97,6 @@ static struct proto_span bounds_of(struct page *p, const struct tally *t)
                                within(t->precedes ? INT64_MAX : w.end_us, t->room)};
 }
 
-static int32_t present_name(struct page *p)
-{
-    const struct core_month *open = core_month_get(p->m, &p->q->org, p->org->months);
-    const int64_t now_us = core_now_us(p->m);
-    return open && open->start_us <= now_us && now_us < open->end_us
-               ? open->name
-               : core_month_name_now(p->m, p->org);
-}
-
 static bool is_booked(struct page *p, int64_t start_us)
 {
     const struct core_month *begin = core_month_get(p->m, &(struct proto_uuid){{0}}, 0);
@@ -133,7 +124,7 @@ static void fill_amounts(struct proto_month_row *v, const struct tally *t)
     v->debt = (int64_t)t->closing.debt;
 }
 
-static bool month_row(struct page *p, int32_t name)
+static struct proto_month_row row_of(struct page *p, int32_t name)
 {
     struct tally t = {.name = name, .room = {INT64_MIN, INT64_MAX}};
     read_records(p, &t);
@@ -146,14 +137,37 @@ static bool month_row(struct page *p, int32_t name)
                                 .booked = is_booked(p, bounds.start_us)};
     if (v.booked)
         fill_amounts(&v, &t);
+    return v;
+}
+
+static bool month_row(struct page *p, int32_t name)
+{
+    const struct proto_month_row v = row_of(p, name);
     RETURN_ROW(p, month_row, &v)
+}
+
+int32_t core_month_present(struct core_machine *m, const struct proto_uuid *org_id,
+                           const struct core_org *org)
+{
+    const struct core_month *open = core_month_get(m, org_id, org->months);
+    const int64_t now_us = core_now_us(m);
+    if (open && open->start_us <= now_us && now_us < open->end_us)
+        return open->name;
+    return core_month_name_now(m, org);
+}
+
+struct proto_month_row core_month_row(struct core_machine *m, const struct proto_uuid *org_id,
+                                      struct core_org *org, int32_t name)
+{
+    const struct proto_query_head head = {.org = *org_id};
+    return row_of(&(struct page){.m = m, .q = &head, .org = org}, name);
 }
 
 static void read_month(struct page *p)
 {
     const uint32_t of = p->q->of, month = of % 100;
     if (of == 0)
-        (void)month_row(p, present_name(p));
+        (void)month_row(p, core_month_present(p->m, &p->q->org, p->org));
     else if (of < PROTO_MONTH_FIRST || of > PROTO_MONTH_LAST || month < 1 || month > 12)
         p->code = PROTO_MALFORMED;
     else

@@ -2,6 +2,7 @@
 #include "proto/admin/export.h"
 
 #include "proto/admin/columns.h"
+#include "proto/base/csv.h"
 
 #include <stdlib.h>
 
@@ -17,33 +18,14 @@ static bool put(struct base_buf *out, const char *text)
     return text && base_buf_add(out, text, strlen(text)) == 0;
 }
 
-static bool is_formula(const char *text)
-{
-    text += strspn(text, " ");
-    return text[0] && strchr("=+-@\t\r\n", text[0]);
-}
-
-/* Spreadsheets of some countries begin a new cell at a semicolon. */
-static bool put_text(struct base_buf *out, const char *text, bool defuse)
-{
-    const char *quote = strpbrk(text, "\",;\t\r\n") ? "\"" : "";
-    bool ok = put(out, quote);
-    for (const char *p = text; ok && *p; p++) {
-        if (defuse && (p == text || p[-1] == ';') && is_formula(p + strspn(p, "\"")))
-            ok = put(out, "'");
-        ok = ok && base_buf_add(out, p, 1) == 0 && (*p != '"' || put(out, "\""));
-    }
-    return ok && put(out, quote);
-}
-
 static bool put_cell(struct base_buf *out, yyjson_mut_val *v, bool defuse)
 {
     if (!v || yyjson_mut_is_null(v))
         return true;
     if (yyjson_mut_is_str(v))
-        return put_text(out, yyjson_mut_get_str(v), defuse);
+        return base_csv_put(out, yyjson_mut_get_str(v), defuse);
     char *json = yyjson_mut_val_write(v, 0, NULL);
-    bool ok = json && put_text(out, json, defuse && yyjson_mut_is_ctn(v));
+    bool ok = json && base_csv_put(out, json, defuse && yyjson_mut_is_ctn(v));
     free(json);
     return ok;
 }

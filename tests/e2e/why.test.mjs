@@ -160,7 +160,7 @@ test('F52_the_dashboard_says_why_and_finds_a_pasted_error', async (t) => {
     assert.match(await page.locator('.facts').innerText(), FIGURES);
     await look('found');
     await page.getByLabel('Find a call').fill('req_8f2a11');
-    await page.getByText('are not stored').waitFor();
+    await page.getByText('finds no call').waitFor();
     await page.getByLabel('Find a call').fill(served[0].headers['x-holdfast-receipt']);
     await page.getByText(served[0].headers['x-holdfast-hold']).waitFor();
     assert.deepEqual(errors, []);

@@ -7,6 +7,7 @@
 #include "ledger/usage/search.h"
 #include "ledger/usage/spool.h"
 #include "proto/base/clock.h"
+#include "proto/message/request_id.h"
 
 #include <sched.h>
 #include <setjmp.h>
@@ -675,6 +676,57 @@ static void F94_an_estimate_is_excused_only_if_all_cuts_lack_its_mark(void **sta
     assert_compares(false, 1 << USAGE_EXCUSE_MARKS);
 }
 
+static uint64_t request_of(unsigned call_number)
+{
+    char id[16];
+    (void)snprintf(id, sizeof id, "req_%u", call_number);
+    return proto_request_hash(proto_str_of(id));
+}
+
+/* Returns what the only call with this request ID has spent, or -1 if there is none. */
+static int64_t spent_by_request(unsigned call_number)
+{
+    assert_int_equal(ask(&QUERY(calls, .request = request_of(call_number))), PROTO_OK);
+    assert_in_range(page.n, 0, 1);
+    if (page.n == 0)
+        return -1;
+    return first_in_order(QUERY(calls, .request = request_of(call_number)), &(unsigned){0});
+}
+
+static int64_t count_runs(void)
+{
+    return usage_db_number(&store->db, USAGE_SQL(&store->db, "SELECT count(*) FROM runs", {0}));
+}
+
+static void F123_request_ids_are_found_in_runs_until_their_calls_are_deleted(void **state)
+{
+    (void)state;
+    enum { AT_ONCE = USAGE_RUN_ENTRIES / 4, CALLS = 9 * AT_ONCE };
+    for (unsigned i = 1; i <= CALLS; i++) {
+        settle.body.settle.request = request_of(i);
+        tell(PROTO_EVENT_SETTLED, &settle, i);
+        if (i % AT_ONCE != 0)
+            continue;
+        commit();
+        base_buf_clear(&notes.facts);
+        usage_store_free(store);
+        open_store();
+    }
+    settle.body.settle.request = 0;
+    assert_int_equal(count_runs(), 2);
+    for (unsigned i = 1; i <= CALLS; i += 997)
+        assert_int_equal(spent_by_request(i), i);
+    assert_int_equal(spent_by_request(USAGE_RUN_ENTRIES), USAGE_RUN_ENTRIES);
+    assert_int_equal(spent_by_request(CALLS + 1), -1);
+
+    store->blocks.keep_bytes = store->blocks.bytes / 2;
+    for (unsigned i = 0; i < 3; i++)
+        commit();
+    assert_int_equal(count_runs(), 1);
+    assert_int_equal(spent_by_request(1), -1);
+    assert_int_equal(spent_by_request(CALLS), CALLS);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -691,6 +743,7 @@ int main(void)
         TEST(F122_a_search_by_cost_skips_blocks_and_goes_on_over_pages),
         TEST(F122_a_search_by_cost_gives_all_its_calls_if_their_names_are_long),
         TEST(F122_only_calls_that_have_cost_nothing_are_left_out_of_an_invoice),
+        TEST(F123_request_ids_are_found_in_runs_until_their_calls_are_deleted),
         TEST(F40_a_damaged_file_of_facts_is_a_gap),
         TEST(F79_provisional_calls_with_the_longest_names_are_kept_until_a_gap),
         TEST(F40_a_search_reads_only_the_time_of_its_id_and_finds_late_events),

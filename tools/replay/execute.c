@@ -26,6 +26,8 @@ static void on_call(void *ctx, const struct core_call *call)
     if (r->usage.store)
         usage_note(&r->usage.notes, call);
     reports_note(&r->reports, call);
+    if (r->o->itemises)
+        spend_note(r, call);
 }
 
 static void on_result(void *ctx, uint64_t index, uint32_t ordinal, int64_t time_us,

@@ -40,6 +40,14 @@ void judge_emptiness(struct replay *r)
     }
 }
 
+static bool has_chosen_org(const struct replay *r)
+{
+    for (const struct replay_book *k = r->books.first; k; k = k->next)
+        if (replay_options_choose(r->o, &k->org, k->name))
+            return true;
+    return false;
+}
+
 void judge_identity(struct replay *r)
 {
     const struct replay_source *s = &r->source;
@@ -51,7 +59,7 @@ void judge_identity(struct replay *r)
         (origin_read(r->o->dir, &origin) != 0 || !proto_uuid_eq(&origin, genesis)))
         (void)replay_fail(&r->verdict, REPLAY_MISMATCH, 0,
                           "the data directory belongs to one cluster, its log to another");
-    if (r->o->has_org && !replay_books_find(&r->books, &r->o->org))
+    if ((r->o->has_org || r->o->org_name) && !has_chosen_org(r))
         (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0, "this log has no such organisation");
 }
 

@@ -8,6 +8,7 @@
 #include "tools/replay/proof_command.h"
 #include "tools/replay/report.h"
 #include "tools/replay/run.h"
+#include "tools/replay/spend_print.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -26,14 +27,17 @@ static int scan(const struct replay_options *o, struct replay_trace *trace)
     static struct replay r; /* too large for the stack */
     static char out[1 << 16];
     (void)setvbuf(stdout, out, _IOFBF, sizeof out);
-    int code = replay_run(&r, o, trace);
+    replay_run(&r, o, trace);
     bool opened = r.began && r.machine.core;
     if (!opened)
         report_verdict(o, &r.verdict);
     else if (o->json)
         report_json(&r);
-    else
+    else if (!o->csv)
         report_text(&r);
+    else if (r.verdict.exit == REPLAY_PROVEN)
+        spend_csv(&r);
+    int code = (int)r.verdict.exit; /* The lines of --spend can fail while they are printed. */
     if (opened && code != REPLAY_PROVEN)
         (void)fprintf(stderr, "holdfast-replay: %s\n", r.verdict.text);
     if (code == REPLAY_PROVEN && r.reports.result == REPORTS_DIFFER)
@@ -138,6 +142,7 @@ static const struct args_program program = {
         .options = replay_options_table,
         .example = "holdfast-replay --data /var/lib/holdfast/node\n"
                    "holdfast-replay --data NEW --from-backup OLD --expect-digest INDEX:HASH\n"
+                   "holdfast-replay --data BACKUP --spend --by customer --month 2026-11 --csv\n"
                    "holdfast-replay --data DIR --prove RECEIPT --org UUID --out charge.proof\n"
                    "holdfast-replay --check-proof charge.proof --head HASH"}};
 

@@ -3,6 +3,8 @@
 
 #include "ledger/migrate/old_machine.h"
 #include "ledger/usage/fact.h"
+#include "proto/message/month.h"
+#include "proto/text/str.h"
 #include "proto/text/text.h"
 
 #include <errno.h>
@@ -78,6 +80,73 @@ static bool read_saved_head(const char *s, struct replay_options *o)
     return proto_hex_parse(proto_str_of(s), o->saved_head.b, sizeof o->saved_head.b);
 }
 
+/* ---- --spend ---- */
+
+static bool read_by(const char *s, struct replay_options *o)
+{
+    static const unsigned subjects[] = {PROTO_BY_team, PROTO_BY_key, PROTO_BY_customer};
+    struct proto_str rest = proto_str_of(s);
+    const struct proto_str first = proto_str_take(&rest, ',');
+    o->by_model = proto_str_is(rest, "model") || strcmp(s, "model") == 0;
+    for (size_t i = 0; i < sizeof subjects / sizeof *subjects; i++)
+        if (proto_str_is(first, proto_dimension_name(subjects[i])))
+            o->by = subjects[i];
+    if (o->by == 0)
+        return strcmp(s, "model") == 0;
+    return o->by_model || s[first.n] == '\0';
+}
+
+static bool read_month(const char *s, struct replay_options *o)
+{
+    uint64_t year, month;
+    if (strcmp(s, "this") == 0) {
+        o->month = REPLAY_THIS_MONTH;
+        return true;
+    }
+    if (strcmp(s, "last") == 0) {
+        o->month = REPLAY_LAST_MONTH;
+        return true;
+    }
+    if (!read_number(&s, PROTO_MONTH_LAST / 100, &year) || year < PROTO_MONTH_FIRST / 100 ||
+        *s++ != '-' || !read_number(&s, 12, &month) || month == 0 || *s != '\0')
+        return false;
+    o->month = REPLAY_NAMED_MONTH;
+    o->named_month = (int32_t)((year - PROTO_MONTH_FIRST / 100) * 12 + month - 1);
+    return true;
+}
+
+static bool read_org(const char *s, struct proto_uuid *org)
+{
+    char plain[PROTO_PLAIN_MAX];
+    return proto_uuid_parse(proto_str_of(proto_plain(proto_str_of(s), plain)), org);
+}
+
+bool replay_options_choose(const struct replay_options *o, const struct proto_uuid *org,
+                           const char *name)
+{
+    if (o->org_name)
+        return strcmp(o->org_name, name) == 0;
+    return !o->has_org || proto_uuid_eq(&o->org, org);
+}
+
+static int check_spend(const struct args *a)
+{
+    static const char *const other_outputs[] = {"transactions", "log"};
+    struct proto_uuid org;
+    if (args_given(a, "csv") && a->json)
+        return args_refuse(a, "--csv and --json exclude each other");
+    for (size_t i = 0; i < sizeof other_outputs / sizeof *other_outputs; i++)
+        if (args_given(a, "csv") && args_given(a, other_outputs[i]))
+            return args_refuse(a, "--csv and --%s exclude each other", other_outputs[i]);
+    /* A name can change, so only the end of the log shows which org has it. */
+    if (args_given(a, "org") && !read_org(args_text(a, "org"), &org) &&
+        (args_given(a, "prove") || args_given(a, "transactions")))
+        return args_refuse(a, "--org: with --prove or --transactions, expected a UUID");
+    return ARGS_RUN;
+}
+
+/* ---- options that go together ---- */
+
 /* Whether a list such as " a b " has the word. */
 static bool is_among(const char *list, const char *name)
 {
@@ -115,7 +184,9 @@ int replay_options_check(const struct args *a)
         return args_refuse(a, "--prove needs --org UUID: the organisation that asks for the proof");
     if (proves && a->json && !args_given(a, "out"))
         return args_refuse(a, "--prove with --json needs --out FILE");
-    return checks || args_given(a, "data") ? ARGS_RUN : args_refuse(a, "--data DIR is missing");
+    if (!checks && !args_given(a, "data"))
+        return args_refuse(a, "--data DIR is missing");
+    return check_spend(a);
 }
 
 /* ---- the table ---- */
@@ -128,6 +199,8 @@ static const struct form {
   digest_form = {read_digest, "an index from 1 on, ':' and 64 hex digits"},
   receipt_form = {read_receipt, "an index from 1 on, ':', an ordinal, ':' and 64 hex digits"},
   call_form = {read_call, "INDEX:ORDINAL:CHAIN, INDEX:ORDINAL, a hold's UUID, or the id of a call"},
+  by_form = {read_by, "team, key, customer or model, or one of the first three and ',model'"},
+  month_form = {read_month, "a year and a month, as 2026-11, or this or last"},
   hash_form = {read_saved_head, "the hash of a head: 64 hex digits"};
 
 static bool form_type(const struct args_option *option, const char *text, int64_t *number,
@@ -156,12 +229,18 @@ const struct args_option replay_options_table[] = {
              "start"},
     {"allow-empty", .help = "accept a new node without commands or checkpoint"},
     {"json", .help = "print one JSON object instead of the table"},
-    {"org", "UUID",
-     .help = "only this organisation; with --prove: the organisation that requests the proof",
-     ARGS_UUID},
+    {"org", "NAME|UUID",
+     .help = "only this organisation; with --prove: the organisation that requests the proof"},
     {"at", "TIME", .help = "show the balances at this time, such as 2026-11-22T10:00:00Z",
      ARGS_DATE},
     {"spend", .help = "show spend, fee and given_back in the table, as in a statement"},
+    {"by", "WHAT",
+     .help = "itemise --spend by team, key or customer; add ',model' for the lines of an invoice",
+     .type = form_type, .of = &by_form, .plain = true},
+    {"month", "MONTH",
+     .help = "limit --spend to this billing month: this, last, or a month such as 2026-11",
+     .type = form_type, .of = &month_form, .plain = true},
+    {"csv", .help = "print only the lines of --spend, as CSV"},
     {"since", "TIME", .help = "count spend, fee and given_back only from this time onwards",
      ARGS_DATE},
     {"transactions", .help = "print every transfer, one per line"},
@@ -213,7 +292,14 @@ void replay_options_read(struct replay_options *o, const struct args *a)
         o->archives[o->n_archives++] = dir;
     const char *org = args_text(a, "org"), *head = args_text(a, "expect-head"),
                *receipt = args_text(a, "verify-receipt");
-    o->has_org = org && proto_uuid_parse(proto_str_of(org), &o->org);
+    o->has_org = org && read_org(org, &o->org);
+    if (!o->has_org)
+        o->org_name = org;
+    const char *by = args_text(a, "by"), *month = args_text(a, "month");
+    const bool has_by = by && read_by(by, o);
+    const bool has_month = month && read_month(month, o);
+    o->csv = args_given(a, "csv");
+    o->itemises = has_by || has_month || o->csv;
     o->has_head = head && read_head(head, o);
     o->has_receipt = receipt && read_receipt(receipt, o);
     const char *digest = args_text(a, "expect-digest");

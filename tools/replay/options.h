@@ -19,6 +19,8 @@ struct replay_receipt {
     uint64_t fact;
 };
 
+enum replay_month { REPLAY_ANY_MONTH, REPLAY_THIS_MONTH, REPLAY_LAST_MONTH, REPLAY_NAMED_MONTH };
+
 struct replay_options {
     const char *dir;
     const char *old_programs; /* NULL: they are looked for */
@@ -31,6 +33,12 @@ struct replay_options {
     int64_t since_us; /* 0: from the beginning */
     bool has_org;
     struct proto_uuid org;
+    const char *org_name; /* in the place of `org`; NULL: not given */
+    /* --by, --month or --csv asks for the lines of spend.h. */
+    bool itemises, csv, by_model;
+    unsigned by; /* enum proto_dimension; 0: one line for each org */
+    enum replay_month month;
+    int32_t named_month; /* in months since January 1970 */
     bool has_at;
     int64_t at_us;
     bool has_head; /* --expect-head: the chain as it was kept elsewhere */
@@ -49,6 +57,10 @@ struct replay_options {
     bool has_saved_head;                         /* --head: of proto/message/head.h */
     struct proto_hash saved_head;
 };
+
+/* Whether the report is about this org, which has this name at the end of the log. */
+bool replay_options_choose(const struct replay_options *o, const struct proto_uuid *org,
+                           const char *name);
 
 extern const struct args_option replay_options_table[];
 

@@ -10,6 +10,7 @@
  *   digest.c    the hash of the chain and the whole state
  *   committed.c the entries after the checkpoint that the sums include
  *   reports.c   the usage store against the log
+ *   spend.c     the sums by team, key or customer
  *   judge.c     what can be said only at the end
  *   report.c    the output, from what the others have left here
  *
@@ -27,6 +28,7 @@
 #include "tools/replay/reports.h"
 #include "tools/replay/restores.h"
 #include "tools/replay/source.h"
+#include "tools/replay/spend.h"
 #include "tools/replay/usage.h"
 #include "tools/replay/verdict.h"
 
@@ -79,6 +81,8 @@ struct replay {
     struct replay_rates rates; /* only with --rates */
     struct replay_usage usage;
     struct replay_reports reports;
+    struct replay_spend spend;     /* only if the options itemise */
+    int64_t start_latest_us;       /* the latest time of the entries up to facts.start */
     struct replay_leaders leaders; /* those that named another chain */
     const struct log_entry *entry; /* the one that is being executed */
     bool began;                    /* false: there is only a verdict to report */

@@ -7,8 +7,8 @@
 
 #include "tools/replay/replay.h"
 
-void report_text(const struct replay *r);
-void report_json(const struct replay *r);
+void report_text(struct replay *r);
+void report_json(struct replay *r);
 /* For a scan that died, or could not open the directory: there is only a verdict. */
 void report_verdict(const struct replay_options *o, const struct replay_verdict *v);
 

@@ -157,7 +157,8 @@ static bool execute_committed(struct replay *r)
         return false;
     r->facts.committed = replay_position(r);
     replay_books_keep(&r->books, r->machine.core, REPLAY_COMMITTED);
-    return replay_compare_books(r, r->machine.core, "the machine");
+    return replay_compare_books(r, r->machine.core, "the machine") &&
+           (!r->o->itemises || spend_finish(r));
 }
 
 static bool execute_tail(struct replay *r)
@@ -193,6 +194,8 @@ static bool begin(struct replay *r)
     r->began = true;
     if (r->o->usage && !replay_usage_open(&r->usage, r->o->usage, &r->verdict))
         return false;
+    if (r->o->itemises && !spend_begin(r))
+        return false;
     if (!r->o->from_backup && !replay_old_log(r))
         return false;
     if (!r->o->usage)
@@ -200,7 +203,7 @@ static bool begin(struct replay *r)
     return true;
 }
 
-int replay_run(struct replay *r, const struct replay_options *o, struct replay_trace *trace)
+void replay_run(struct replay *r, const struct replay_options *o, struct replay_trace *trace)
 {
     *r = (struct replay){.o = o, .trace = trace, .started_ns = base_mono_ns()};
     r->books.since_us = o->since_us;
@@ -226,7 +229,6 @@ int replay_run(struct replay *r, const struct replay_options *o, struct replay_t
     r->facts.seconds = (double)(base_mono_ns() - r->started_ns) / 1e9;
     r->verdict.after = r->facts.confirmed;
     trace->phase = REPLAY_DONE;
-    return (int)r->verdict.exit;
 }
 
 void replay_close(struct replay *r)
@@ -237,6 +239,7 @@ void replay_close(struct replay *r)
     replay_books_close(&r->books);
     replay_usage_close(&r->usage);
     reports_close(&r->reports);
+    spend_close(&r->spend);
     replay_rates_close(&r->rates);
     term_runs_close(&r->tail_terms);
     source_close(&r->source);

@@ -8,8 +8,8 @@
 
 #include "tools/replay/replay.h"
 
-/* Returns the exit code, and leaves verdict and facts in *r for the report. The caller closes r. */
-int replay_run(struct replay *r, const struct replay_options *o, struct replay_trace *trace);
+/* Leaves verdict and facts in *r for the report. The caller closes r. */
+void replay_run(struct replay *r, const struct replay_options *o, struct replay_trace *trace);
 void replay_close(struct replay *r);
 /* On stderr, if r->progress is set; at most four times a second. */
 void replay_show_progress(struct replay *r, uint64_t last);

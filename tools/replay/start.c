@@ -153,8 +153,7 @@ static bool check_options(struct replay *r)
 {
     const struct replay_options *o = r->o;
     const uint64_t start = r->machine.at.index;
-    /* An operator can set the time back, so the last entry need not have the latest time. */
-    const int64_t latest_us = MAX(r->facts.start.clock_us, r->machine.core->group.latest_us);
+    const int64_t latest_us = r->start_latest_us;
     if (o->has_digest && o->digest_index < start)
         return refuse_entry(r, "--expect-digest", o->digest_index);
     if (o->has_head && o->head_index < start)
@@ -245,6 +244,8 @@ static bool start_at_backup(struct replay *r, const struct audited *audited)
     if (!replay_open_machine(r, replay_observer(r)) || !check_origin(r, audited))
         return blame_start(r);
     f->start = replay_position(r);
+    /* An operator can set the time back, so the last entry need not have the latest time. */
+    r->start_latest_us = MAX(f->start.clock_us, r->machine.core->group.latest_us);
     f->confirmed = f->start.index - 1; /* The log has yet to confirm the backup's own chain. */
     r->trace->index = f->start.index;
     if (!check_options(r) || !replay_digest(r, &f->start_digest))
