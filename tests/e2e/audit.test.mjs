@@ -6,12 +6,11 @@ import test from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import { withTerminal } from './lib/laptop.mjs';
 import { linesUnder } from './lib/manual.mjs';
-import { assertShows, type } from './lib/pages.mjs';
+import { assertShows } from './lib/pages.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { onTerminal } from './lib/terminal.mjs';
-import { until } from './lib/wait.mjs';
 
 const PAGE = 'guides/audit.md';
 
@@ -32,16 +31,6 @@ test('F44_the_guide_audits_the_books', async (t) => {
         await t.test(heading, () => followOnTerminal(heading));
     }
 
-    await t.test('Compare with a statement', async ({ name: heading }) => {
-        const call = await until('the call in the reports', async () => (await machine.ctl('calls')).calls[0]);
-        const { month, period } = await machine.ctl('statement', '--month', call.time.slice(0, 7));
-        let said = '';
-        for (const line of linesUnder(PAGE, heading)) {
-            said += await type([machine], line.replace('2026-12-31', period.last_day).replaceAll('2026-12', month));
-        }
-        assertShows(said, linesUnder(PAGE, heading, 'text'));
-    });
-
     await t.test('F87: the sums have a call that was just made, and the table fits a terminal', async () => {
         await machine.shell(machine.stands.curl);
         const { shown } = await onTerminal('holdfast-replay', ['--data', machine.file('data/node'), '--spend']);
@@ -56,6 +45,8 @@ test('F44_the_guide_audits_the_books', async (t) => {
         }
         await followOnTerminal(heading);
     });
+
+    await t.test('Compare with a statement', ({ name: heading }) => followOnTerminal(heading));
 
     await t.test('F102 replay fits a long name and large amounts into 80 columns', async () => {
         const name = 'an-organisation-with-a-very-long-name';
