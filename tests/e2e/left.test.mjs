@@ -30,7 +30,7 @@ async function found(name) {
     const admin = new Admin(url).bearer((await operator.ok(`token/create?org=${org}`, { label: 'backend' })).admin_token);
     await admin.ok('team/create', { name: 'free' });
     await admin.ok('team/create', { name: 'paid' });
-    const put = (label, cents, fields) => admin.ok('budget/put', { label, limit: dollars(cents), ...fields });
+    const put = (label, cents, fields) => admin.ok('budget/put', { label, limit: dollars(cents), override: true, ...fields });
     return { org, admin, put, tenant: new Tenant(cluster, org) };
 }
 
@@ -67,7 +67,7 @@ async function spentByCustomer(admin, cents) {
 }
 
 test('F123 a bound key counts towards its customer, whatever a call, a child key, a tool or a direct client says', async (t) => {
-    const { org, admin, put } = await found('bound');
+    const { admin, put } = await found('bound');
     await put('each', 10, { scope: 'customer', subject: '*' });
     const { api_key: secret, key } = await admin.ok('key/create', { label: 'app', customer: ' ann ' });
     assert.equal((await admin.ok('key/list')).keys[0].customer, 'ann');
@@ -82,8 +82,8 @@ test('F123 a bound key counts towards its customer, whatever a call, a child key
     assert.equal(direct.code, 'BUDGET_EXCEEDED');
     assert.equal(await served(secret, 20, { user: 'bob' }), 7);
     assert.deepEqual(await spentByCustomer(admin, 10), { ann: '0.10' });
-    const { lines } = await cluster.ctl('statement', '--org', org, '--month', 'this', '--by', 'customer');
-    assert.deepEqual(lines.filter(({ customer }) => customer).map(({ customer }) => customer), ['ann']);
+    const { invoices } = await admin.ok('statement?month=this&each=customer');
+    assert.deepEqual(invoices.map(({ customer, total }) => [customer, total]), [['ann', '0.10']]);
 
     // Other changes keep the customer, and a preview names the budget that an unbound key leaves.
     await admin.ok('key/set', { key, models: ['flat', 'other'], env: 'prod' });
@@ -118,7 +118,7 @@ const CHAINS = {
     customer: [{ subject: 'ann' }, { subject: '*', team: 'free', default: true }, { subject: '*', default: true }],
     member: [{ subject: 'mia' }, { subject: '*', team: 'free' }, { subject: '*' }],
     env: [{ subject: 'prod' }],
-    team: [{ subject: 'free', window: 'weekly' }],
+    team: [{ subject: 'free' }],
     org: [{ window: 'absolute' }],
 };
 // These budgets are for other callers, or refuse no call to the model `flat`.
@@ -189,7 +189,7 @@ test('F123 customer show follows the customer’s key to a new tier, and works b
     for (const [query, status, message] of [
         ['customer/show?name=bob&key=ann', 400, /key is bound to another customer/], ['customer/show?name=%20', 400, /name is empty/],
         ['customer/show?name=ann&key=ann&team=free', 400, /only one of the two/], ['customer/show?name=ann&team=9', 404, /team/],
-        ['key/show?key=nobody', 404, /nobody/], ['key/show?key=%2399', 404, /key/], ['key/show', 400, /key is missing/]]) {
+        ['key/show?key=nobody', 404, /no such key/], ['key/show?key=%2399', 404, /key/], ['key/show', 400, /key is missing/]]) {
         const answer = await admin.send(query);
         assert.equal(answer.status, status, query);
         assert.match(answer.json.error.message, message);
