@@ -77,6 +77,9 @@ void node_answer_query(struct node *n, struct request *r)
     }
     if (pass_to_host(n, r, &w))
         return;
+    struct proto_answer answer;
+    if (proto_answer_get(n->answer, w.n, &answer, NULL))
+        n->query_rows += answer.n;
     const struct proto_reply_head head = node_reply_head(n, PROTO_REPLY_done, "");
     n->io.reply(n->io.ctx, r, reply_frame_query(r, &head, n->answer, w.n));
 }

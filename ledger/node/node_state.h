@@ -42,6 +42,7 @@ struct node {
     struct round round;
     struct crowds crowds;
     uint8_t *answer;               /* PROTO_ANSWER_MAX bytes */
+    uint64_t query_rows;           /* in all answers so far, except those about usage */
     char reason[PROTO_REASON_MAX]; /* why a command was not proposed */
     uint64_t gather_until_ms;      /* the next entry with few commands waits until then */
     bool lone;                     /* the last entry had at most one command */

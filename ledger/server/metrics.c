@@ -32,7 +32,7 @@ struct figures {
     struct core_alert_counts alerts;
     struct core_courier courier;
     unsigned waiting;
-    uint64_t answered, changed, cached;
+    uint64_t answered, query_rows, changed, cached;
     struct pump_stats pump;
     struct counters counters;
     uint64_t unlogged, strangers;
@@ -80,6 +80,7 @@ static void take(const struct node *n, struct figures *f)
                           .courier = core_machine_courier(n->machine, n->view.now.wall_us),
                           .waiting = intake_waiting(&n->intake),
                           .answered = n->intake.commands,
+                          .query_rows = n->query_rows,
                           .changed = core_machine_changed(n->machine),
                           .cached = core_machine_records(n->machine),
                           .counters = n->counters,
@@ -341,6 +342,9 @@ static void put_state(struct metrics_text *t, const struct figures *f)
                 "Commands waiting to be added to a log entry.", f->waiting);
     metrics_one(t, "holdfast_ledger_commands_answered_total", METRICS_COUNTER,
                 "Commands answered to edges and tools since startup.", (int64_t)f->answered);
+    metrics_one(t, "holdfast_ledger_query_rows_total", METRICS_COUNTER,
+                "Rows sent in answers to queries since startup, except usage reports.",
+                (int64_t)f->query_rows);
     metrics_one(t, "holdfast_ledger_records_cached", METRICS_GAUGE, "Records kept in memory.",
                 (int64_t)f->cached);
     metrics_one(t, "holdfast_ledger_records_changed", METRICS_GAUGE,

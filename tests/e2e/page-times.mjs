@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // usage: node tests/e2e/page-times.mjs [CALLS [KEYS]]
 // Fills the usage store with so many calls (10 million), and loads each page of the dashboard anew.
-// The org gets so many keys (9,900), each with five audit records and a budget. It can have 10,000 budgets.
+// The org gets so many keys (9,900), each with five audit records and a budget.
 // Needs a release build with tests, and a quiet machine.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

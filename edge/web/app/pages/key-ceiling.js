@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The ceiling of a key: of all budgets that count its calls, the one that refuses them first.
 import { asUnknown } from '../activity.js';
-import { getAll } from '../api.js';
+import { get, getAll } from '../api.js';
 import { isRefusing, stateOf } from '../budget-state.js';
 import { THIS, money, whose } from '../format.js';
 import { h } from '../ui/dom.js';
@@ -10,7 +10,7 @@ import { budgetOf, limitOf, meter } from './budgets.js';
 
 /** @import { Row } from '../../answers.ts' */
 /**
- * @typedef {Row<'budget/list'>} Budget
+ * @typedef {Row<'budget/list'> & { of_key?: number }} Budget `of_key`: the row is what binds this key, and no other
  * @typedef {Row<'key/list'>} Key
  * @typedef {Partial<Pick<Key, 'key' | 'member' | 'team' | 'env'>>} Caller a key, or all keys of a member or team
  */
@@ -25,8 +25,22 @@ export async function withMemberCounters(budgets) {
     return [...others, .../** @type {Budget[]} */ (counters || [])];
 }
 
+/** @param {Budget} budget */
+export const isKeyDefault = ({ scope, selector }) => scope === 'key' && selector === '*';
+
+/** Asks what binds each key. No list has a key's counter in a default. @param {Key[]} keys @returns {Promise<Budget[]>} */
+export async function countersOfKeys(keys) {
+    const shown = await Promise.all(keys.map(({ key }) => get('key/show', { key }).catch(asUnknown)));
+    return /** @type {Budget[]} */ (shown.flatMap((key) => key?.budgets.map((budget) => ({
+        ...budget, of_key: key.key, selector: budget.is_default ? '*' : '', state: budget.left_nanos === 0 ? 'used_up' : 'on_track',
+    })) ?? []));
+}
+
 /** Budgets for the names that a call sends, such as a customer's, are not the key's. @param {Budget} budget @param {Caller} key */
 function counts(budget, key) {
+    if (budget.of_key) {
+        return budget.of_key === key.key;
+    }
     switch (budget.scope) {
     case 'org': return true;
     case 'team': return budget.subject === key.team;
@@ -51,7 +65,12 @@ const isForAllModels = ({ models }) => models.length === 0;
 export const ceilingOf = (caller, budgets) => ceilingsOf(caller, budgets).find(isForAllModels);
 
 /** @param {Budget} budget */
-const nameOf = (budget) => ({ member: 'Personal budget', key: 'Own budget' })[budget.scope ?? ''] ?? whose(budget);
+function nameOf(budget) {
+    if (isKeyDefault(budget)) {
+        return whose({ ...budget, name: '*' });
+    }
+    return { member: 'Personal budget', key: 'Own budget' }[budget.scope ?? ''] ?? whose(budget);
+}
 
 /** The state of a key that is neither stopped nor ended. @param {Key} key @param {Budget[]} budgets */
 export function workingBadge(key, budgets) {
@@ -74,7 +93,7 @@ const leftOf = (budget) => [
 /** @param {Budget} budget */
 export const ceilingName = ({ scope, name }) => ({
     org: 'the organisation’s budget', team: `the budget of the team ${name}`, member: 'the personal budget', key: 'the key’s budget',
-})[scope ?? ''] ?? `the budget of the environment ${name}`;
+})[scope ?? ''] ?? `the budget of the ${scope === 'env' ? 'environment' : scope} ${name}`;
 
 /** A sentence that says what can still be spent, and which budget decides that. @param {Budget} ceiling */
 export function ceilingSentence(ceiling) {

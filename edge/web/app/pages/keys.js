@@ -12,18 +12,19 @@ import { ask, askWhy, checkField, choiceField, confirmChange, moneyField, onlyIf
 import { modelsField, withModels } from '../ui/model-list.js';
 import { memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { showKey } from '../ui/new-key.js';
-import { addButton, badge, card, empty, heading, isFound, muted, named, oneLine, picker, rowActions, searchBox, table } from '../ui/parts.js';
+import { addButton, badge, card, empty, heading, isFound, muted, named, oneLine, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
+import { sorter } from '../ui/sort.js';
 import { teamChoices } from '../ui/subject.js';
 import { WINDOWS } from './budgets.js';
 import { treeCard, treeLink } from './child-keys.js';
-import { ceilingCell, withMemberCounters, workingBadge } from './key-ceiling.js';
+import { ceilingCell, countersOfKeys, isKeyDefault, withMemberCounters, workingBadge } from './key-ceiling.js';
+import { KEYS_AT_FIRST, LOADED_MAX, foundKeys, hasManyKeys, newestKeys } from './key-search.js';
 
 export const EXPIRY = { never: 'Never', '7d': 'In 7 days', '30d': 'In 30 days', '90d': 'In 90 days', '365d': 'In a year' };
 const NOTICED_MAX = 256; // the latest keys are compared with the names of calls
 const OVERLAP = { '24h': 'In 24 hours', '1h': 'In 1 hour', '7d': 'In 7 days', '30d': 'In 30 days', '': 'Immediately' };
 
 const SHOW = { '': 'Valid keys', shared: 'Shared', personal: 'Personal', ended: 'Revoked or expired' };
-const KEYS_AT_FIRST = 25;
 
 const CHILDREN_A_DAY = 100_000; // as for a new key
 
@@ -42,6 +43,10 @@ function withChildren({ may_cut, ...rest }) {
     return { ...rest, children: may_cut ? CHILDREN_A_DAY : 0 };
 }
 
+const teamField = (teams, team) => choiceField('team', 'Team', [['', 'No team'], ...teamChoices(teams)], { value: team ? `#${team}` : '' });
+
+const withTeam = ({ team, ...rest }) => (team === '' ? { ...rest, no_team: true } : { ...rest, team });
+
 const kinds = (me) => ({ shared: 'Shared', ...(me.member && { mine: 'Personal: mine' }), member: 'Personal: a member’s' });
 
 /** Personal keys of several people may well have one name. */
@@ -58,7 +63,7 @@ const create = async (me, second = secondName('key')) => ask({
         textField('label', 'Name', { required: true }),
         sideBySide(
             choiceField('kind', 'Kind', kinds(me), { hint: 'A personal key counts towards the member’s budgets, and is revoked when they leave.' }),
-            onlyIf(({ kind }) => kind === 'shared', choiceField('team', 'Team', [['', 'No team'], ...teamChoices(await list('team'))])),
+            onlyIf(({ kind }) => kind === 'shared', teamField(await list('team'))),
             onlyIf(({ kind }) => kind === 'member', memberField('member', 'Which member'))),
         sideBySide(moneyField('budget', 'Budget', { placeholder: 'None' }), choiceField('window', 'Resets', WINDOWS)),
         settingsFields({}, EXPIRY),
@@ -69,15 +74,16 @@ const create = async (me, second = secondName('key')) => ask({
     done: (answer) => showKey(answer, me.api_url, answer.models),
 });
 
-const edit = (key, second = secondName('key')) => ask({
+const edit = async (key, second = secondName('key')) => ask({
     title: `Edit “${keyName(key)}”`,
     fields: [
         textField('label', 'Name', { required: true, value: key.label }),
+        !key.member && teamField(await list('team'), key.team),
         settingsFields(key, key.expires ? { '': date(key.expires), ...EXPIRY } : EXPIRY),
         second.field,
     ],
     submit: 'Save',
-    send: (_, changes, save) => second.check(!key.member && changes.label).then(() => save('key/set', { ...withModels(withChildren(changes)), key: key.key })),
+    send: (_, changes, save) => second.check(!key.member && changes.label).then(() => save('key/set', { ...withModels(withChildren(withTeam(changes))), key: key.key })),
     done: 'Key saved.',
 });
 
@@ -181,34 +187,59 @@ export const personalKeysTable = (keys, budgets, view, ifEmpty) => table([
     ['Actions', (key) => actions(key, view), 'buttons'],
 ], keys, { ifEmpty });
 
-function noKeys(keys, { find }) {
+function noKeys(hasKeys, { find }) {
     if (find) {
-        return empty('No key matches', 'The search covers names, members, teams, environments and the visible part of a key.');
+        return empty('No key matches', 'The search covers names, members, teams, customers, environments and the visible part of a key.');
     }
-    return keys.length > 0 ? empty('No such keys', 'Choose another kind under Show.')
+    return hasKeys ? empty('No such keys', 'Choose another kind under Show.')
         : empty('No keys yet', 'Create one, and use it in your application in place of the provider’s key.');
+}
+
+/** All keys, searched and sorted in the browser. */
+async function allKeys({ org, query, me, can }) {
+    const [keys, activity] = await Promise.all([list('key'), activityOf(org, 'key')]);
+    const comesFirst = (key) => !can('manage') && key.member > 0 && key.member === me.member;
+    const rows = keys.filter((key) => isShown(key, query) && isFound(key.label, keyStart(key), key.team_name, key.env, key.customer, key.email))
+        .sort((a, b) => a.revoked - b.revoked || comesFirst(b) - comesFirst(a) || b.key - a.key);
+    const withNames = rows.filter((key) => !key.revoked && (key.env || key.models.length > 0)).slice(0, NOTICED_MAX);
+    const told = new Map((await numbered('key', withNames.map(({ key }) => key))).map((key) => [key.key, key]));
+    return { keys, rows, told, activity };
+}
+
+/** One part of the keys. It has no activity, because the usage of all keys would be too much, too. */
+async function someKeys({ org, query }) {
+    const after = Number(query.after) || 0;
+    const isWanted = (key) => isShown(key, query);
+    const { keys, next } = await (query.find?.trim() ? foundKeys(query.find, after, isWanted) : newestKeys(after || org.last_key, isWanted));
+    const foot = query.find ? pager(next, 'Back to the first matches', 'Search further') : pager(next);
+    return { keys, rows: keys, told: new Map(keys.map((key) => [key.key, key])), foot };
 }
 
 export async function keysPage(view) {
     const { org, query, me, can } = view;
-    const [keys, budgets, activity] = await Promise.all([list('key'), list('budget').then(withMemberCounters), activityOf(org, 'key')]);
-    const comesFirst = (key) => !can('manage') && key.member > 0 && key.member === me.member;
-    const rows = keys.filter((key) => isShown(key, query) && isFound(key.label, keyStart(key), key.team_name, key.env, key.email))
-        .sort((a, b) => a.revoked - b.revoked || comesFirst(b) - comesFirst(a) || b.key - a.key);
-    const withNames = rows.filter((key) => !key.revoked && (key.env || key.models.length > 0)).slice(0, NOTICED_MAX);
-    const told = new Map((await numbered('key', withNames.map(({ key }) => key))).map((key) => [key.key, key]));
+    const isPart = hasManyKeys(org);
+    const listsBudgets = !isPart && !(org.budget_count > LOADED_MAX);
+    const [{ keys, rows, told, activity, foot }, budgets] = await Promise.all([
+        isPart ? someKeys(view) : allKeys(view), listsBudgets ? list('budget').then(withMemberCounters) : []]);
+    const columns = [
+        ['Key', (key) => [title(key), nameWarning(told.get(key.key))], 'key', keyName],
+        ['Member and team', holder, '', (key) => `${key.team_name} ${key.email ?? ''}`],
+        ['Status', (key) => status(key, me, budgets)],
+        ['Total spent', spentInAll, 'number', (key) => key.spent_nanos ?? 0],
+        !isPart && ['Last used', (key) => lastDayText(activity, lastDay(activity, key.key)), 'when day', (key) => lastDay(activity, key.key)],
+        ['Budget', (key) => ceilingCell(key, budgets, hasEnded(key)), 'meter narrow'],
+        ['Actions', (key) => actions(key, view), 'buttons'],
+    ].filter(Boolean);
+    const atFirst = isPart ? rows.length : KEYS_AT_FIRST;
+    if (!listsBudgets || budgets.some(isKeyDefault)) {
+        const visible = sorter(columns)(rows).slice(0, Number(query.rows) || atFirst);
+        const counters = await countersOfKeys(visible.filter((key) => !hasEnded(key)));
+        budgets.push(...counters.filter((counter) => !listsBudgets || isKeyDefault(counter)));
+    }
     return [
         heading('API keys', 'Applications call models with these keys.', searchBox('Find a key'), picker('Show', 'show', SHOW, query.show),
             can('manage') && addButton('New key', () => create(me))),
         await treeCard(keys, budgets, view),
-        card({}, table([
-            ['Key', (key) => [title(key), nameWarning(told.get(key.key))], 'key', keyName],
-            ['Member and team', holder, '', (key) => `${key.team_name} ${key.email ?? ''}`],
-            ['Status', (key) => status(key, me, budgets)],
-            ['Total spent', spentInAll, 'number', (key) => key.spent_nanos ?? 0],
-            ['Last used', (key) => lastDayText(activity, lastDay(activity, key.key)), 'when day', (key) => lastDay(activity, key.key)],
-            ['Budget', (key) => ceilingCell(key, budgets, hasEnded(key)), 'meter narrow'],
-            ['Actions', (key) => actions(key, view), 'buttons'],
-        ], rows, { atFirst: KEYS_AT_FIRST, ifEmpty: noKeys(keys, query) })),
+        card({}, table(columns, rows, { atFirst, foot, ifEmpty: noKeys(isPart || keys.length > 0, query) })),
     ];
 }

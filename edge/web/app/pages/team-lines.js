@@ -6,7 +6,9 @@ import { getAll } from '../api.js';
 import { keyName } from '../format.js';
 import { addressOf, memberLink, withoutRole } from '../people.js';
 import { nameLink, totalOf } from '../report.js';
+import { link } from '../route.js';
 import { h } from '../ui/dom.js';
+import { hasManyKeys } from './key-search.js';
 import { hasEnded } from './keys.js';
 
 /** @import { Member, Org, Row } from '../../answers.ts' */
@@ -49,6 +51,11 @@ function keyLine(row, keys, activity) {
     };
 }
 
+/** Stands for all shared keys of a team, if the organisation has too many for a line each. @param {Spend} row */
+const sharedKeysLine = ({ team_number: team, team: name }) => ({
+    scope: 'rest', team, name: 'Shared keys', isFixed: true, last: 0, title: h('a', { href: link('keys', { show: 'shared', find: name }) }, 'Shared keys'),
+});
+
 /** Empty rows, which give a line to people and shared keys without calls. @param {Member[]} members @param {Key[]} keys @returns {Spend[]} */
 const emptyRows = (members, keys) => [
     ...members.map(({ member, email, team }) => ({ ...NO_SPEND, member, email, team_number: team })),
@@ -61,11 +68,12 @@ const lineId = ({ team_number: team, member, key_number: key }) => (member ? `${
 
 /**
  * Returns the lines of all teams, the highest spend first. A past period has lines only for its calls.
- * @param {Org} org @param {{ isPast: boolean }} period @param {Spend[]} rows the period's usage by key and member
+ * @param {Org} org @param {{ isPast: boolean }} period @param {Spend[]} rows the period's usage by member, and by key or team
  */
 export async function linesBelowTeams(org, { isPast }, rows) {
+    const listsKeys = !hasManyKeys(org);
     const [roster, keys, memberActivity, keyActivity] = await Promise.all([
-        getAll('member/list'), getAll('key/list'), activityOf(org, 'member'), activityOf(org, 'key')]);
+        getAll('member/list'), listsKeys ? getAll('key/list') : [], activityOf(org, 'member'), listsKeys ? activityOf(org, 'key') : null]);
     const members = roster.filter((member) => !withoutRole(member));
     const membersByNumber = new Map(members.map((member) => [member.member, member]));
     const keysByNumber = new Map(keys.map((key) => [key.key, key]));
@@ -78,7 +86,9 @@ export async function linesBelowTeams(org, { isPast }, rows) {
         .map((group) => ({ row: group[0], total: totalOf(group) }))
         .sort((a, b) => b.total.spent_nanos - a.total.spent_nanos)
         .map(({ row, total }) => {
-            const line = row.member ? personLine(row, membersByNumber, memberActivity) : keyLine(row, keysByNumber, keyActivity);
-            return { ...total, ...line };
+            if (row.member) {
+                return { ...total, ...personLine(row, membersByNumber, memberActivity) };
+            }
+            return { ...total, ...listsKeys ? keyLine(row, keysByNumber, keyActivity) : sharedKeysLine(row) };
         });
 }

@@ -14,6 +14,7 @@ import { addButton, badge, card, empty, heading, named, rowActions, table } from
 import { teamChoices } from '../ui/subject.js';
 import { addBudget, budgetOf, editBudget, meter } from './budgets.js';
 import { ceilingCell, withMemberCounters } from './key-ceiling.js';
+import { hasManyKeys } from './key-search.js';
 import { setBudgetOf } from './member-budgets.js';
 import { linesBelowTeams } from './team-lines.js';
 
@@ -126,7 +127,8 @@ function setBudget(line, budgets) {
 export async function teamsPage({ org, me, can, mayChange }) {
     const period = periodOf(org);
     const [teams, rows, budgets, gaps] = await Promise.all([
-        getAll('team/list'), usage(period, { by: 'key,member' }), list('budget').then(withMemberCounters), gapBanner(period)]);
+        getAll('team/list'), usage(period, { by: hasManyKeys(org) ? 'team,member' : 'key,member' }),
+        list('budget').then(withMemberCounters), gapBanner(period)]);
     const lines = tree(org, me, teams, await linesBelowTeams(org, period, rows));
     const spent = totalOf(rows).spent_nanos;
     const whoSpent = bySight(me, { all: 'each team spent', team: 'your team spent', own: 'you spent in your team' });

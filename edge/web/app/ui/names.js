@@ -147,6 +147,14 @@ export const withNameFilters = (page) => async (/** @type {View} */ view) => {
 
 // ---- names that are taken ----
 
+/** The records that may have this name. @param {'budget' | 'channel' | 'key' | 'team' | 'token'} noun @param {string} name */
+async function withName(noun, name) {
+    if (noun !== 'key' && noun !== 'budget') {
+        return list(noun);
+    }
+    return (await getAll(`${noun}/list`, { label: name })).filter((row) => !('deleted' in row && row.deleted));
+}
+
 /**
  * Asks before a second team, key ... gets a name. Put `field` into the form, and call `check` before it is sent.
  * @param {'budget' | 'channel' | 'key' | 'team' | 'token'} noun as in the admin API @param {string} [what] as people call it
@@ -157,7 +165,7 @@ export function secondName(noun, what = noun) {
     /** @param {string} [name] none: it is not changed */
     async function check(name) {
         /** @type {{ label?: string, name?: string, revoked?: boolean }[]} */
-        const rows = name && !box.checked ? await list(noun) : [];
+        const rows = name && !box.checked ? await withName(noun, name) : [];
         const taken = rows.filter((row) => !row.revoked).map((row) => (row.label ?? row.name)?.trim()).find((other) => other?.toLowerCase() === name?.toLowerCase());
         if (taken) {
             field.removeAttribute('hidden');

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whom a budget, limit or guardrail is for: a scope, and a subject within it.
-import { list } from '../api.js';
+import { getPages, list } from '../api.js';
 import { keyName } from '../format.js';
 import { SCOPES, WITH_NAMES } from '../scopes.js';
-import { choiceField, onlyIf, sideBySide } from './form.js';
+import { choiceField, onlyIf, sideBySide, textField } from './form.js';
 import { memberField, nameFields } from './names.js';
+
+const KEYS_OFFERED_MAX = 1000; // With more keys, a person types the key's name.
 
 const hasName = (scope) => WITH_NAMES.includes(scope);
 
@@ -15,16 +17,19 @@ export const teamChoices = (teams) => teams.map((team) => [`#${team.team}`, team
 
 /** The fields `scope` and `subject` of a form. */
 export async function subjectFields(scopes) {
-    const [teams, keys] = await Promise.all([list('team'), list('key')]);
+    const [teams, { rows: keys, next }] = await Promise.all([list('team'), getPages('key/list', {}, ({ length }) => length >= KEYS_OFFERED_MAX)]);
     const choices = {
         team: teamChoices(teams),
         key: keys.filter((key) => !key.revoked).map((key) => [`#${key.key}`, keyName(key) + (key.email ? ` (${key.email})` : '')]),
     };
-    const possible = scopes.filter((scope) => choices[scope]?.length !== 0);
+    const isTyped = (scope) => scope === 'key' && Boolean(next);
+    const possible = scopes.filter((scope) => choices[scope]?.length !== 0 || isTyped(scope));
+    const subjectField = (kind) => (isTyped(kind)
+        ? textField('subject', 'Which key', { required: true, placeholder: 'Its name or #number' })
+        : choiceField('subject', `Which ${kind}`, choices[kind]));
     return sideBySide(
         choiceField('scope', 'Applies to', possible.flatMap(scopeChoices)),
-        Object.keys(choices).map((kind) =>
-            onlyIf(({ scope }) => scope === kind, choiceField('subject', `Which ${kind}`, choices[kind]))),
+        Object.keys(choices).map((kind) => onlyIf(({ scope }) => scope === kind, subjectField(kind))),
         onlyIf(({ scope }) => scope === 'member', memberField('subject', 'Which member')),
         nameFields('subject', 'Which one', possible.filter(hasName),
             { placeholder: '* (each one)', hint: 'A name, or * for each one separately. Case and accents must match.' }));
