@@ -31,9 +31,7 @@ export const isKeyDefault = ({ scope, selector }) => scope === 'key' && selector
 /** Asks what binds each key. No list has a key's counter in a default. @param {Key[]} keys @returns {Promise<Budget[]>} */
 export async function countersOfKeys(keys) {
     const shown = await Promise.all(keys.map(({ key }) => get('key/show', { key }).catch(asUnknown)));
-    return /** @type {Budget[]} */ (shown.flatMap((key) => key?.budgets.map((budget) => ({
-        ...budget, of_key: key.key, selector: budget.is_default ? '*' : '', state: budget.left_nanos === 0 ? 'used_up' : 'on_track',
-    })) ?? []));
+    return /** @type {Budget[]} */ (shown.flatMap((key) => key?.budgets.map((budget) => ({ ...budget, of_key: key.key })) ?? []));
 }
 
 /** Budgets for the names that a call sends, such as a customer's, are not the key's. @param {Budget} budget @param {Caller} key */

@@ -32,6 +32,7 @@ const settingsFields = (key, expiry) => [
     sideBySide(
         choiceField('expires', 'Expires', expiry),
         nameField('env', 'Environment', 'env', { value: key.env, placeholder: 'Optional, such as prod' })),
+    nameField('customer', 'Customer', 'customer', { value: key.customer, placeholder: 'Optional. All its calls count for this customer' }),
     modelsField(key.models),
     checkField('may_cut', 'Allow child keys and paid tools, which agents use. Turn this off for a key in a web page', key.children !== 0),
 ];
@@ -162,7 +163,7 @@ const title = (key) => named(h('a', { href: link('usage', { key: `#${key.key}` }
 
 const holder = (key) => [
     key.member > 0 ? h('div.one-line', { title: key.email }, memberLink(key)) : muted('Shared key'),
-    h('div.note', oneLine([key.team_name, key.env].filter(Boolean).join(' · '))),
+    h('div.note', oneLine([key.team_name, key.env, key.customer].filter(Boolean).join(' · '))),
 ];
 
 /** A stopped or expired key gets no new secret, as that would not work either. */
