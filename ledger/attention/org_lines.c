@@ -296,7 +296,8 @@ static void add_guardrails(struct scan *s)
 /* Only old budgets can lift a default, so the search begins with the oldest. */
 static void add_lifted_defaults(struct scan *s)
 {
-    for (uint32_t number = 1; number <= s->org->budgets && number <= CORE_OLD_BUDGETS_MAX; number++) {
+    for (uint32_t number = 1; number <= s->org->budgets && number <= CORE_OLD_BUDGETS_MAX;
+         number++) {
         const struct core_budget *b = read_record(s, CORE_TABLE_budget, number);
         if (b == NULL || b->may_add)
             continue;

@@ -32,10 +32,10 @@ void core_page_list_keys(struct page *p, core_page_row *row)
 
 static bool is_found(struct page *p, const struct core_apikey *key)
 {
-    const struct proto_str texts[] = {
-        core_str(key->label, key->label_n), core_str(key->public, key->public_n),
-        core_str(key->env, key->env_n), core_key_customer(key),
-        core_page_name(p, PROTO_SCOPE_team, key->team)};
+    const struct proto_str texts[] = {core_str(key->label, key->label_n),
+                                      core_str(key->public, key->public_n),
+                                      core_str(key->env, key->env_n), core_key_customer(key),
+                                      core_page_name(p, PROTO_SCOPE_team, key->team)};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
         if (proto_hint_finds(p->q->search, texts[i]))
             return true;

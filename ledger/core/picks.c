@@ -75,8 +75,8 @@ static bool has_label(struct page *p, const struct core_picks *picks, uint32_t n
 {
     const struct proto_str text = core_label_of(p->m, &p->q->org, picks->scanned, number);
     const struct core_folded label = core_label_fold(text);
-    return text.n > 0 && proto_str_eq(core_str(label.text, label.n),
-                                      core_str(picks->label.text, picks->label.n));
+    return text.n > 0 &&
+           proto_str_eq(core_str(label.text, label.n), core_str(picks->label.text, picks->label.n));
 }
 
 void core_page_list_picks(struct page *p, const struct core_picks *picks, uint32_t last,

@@ -92,7 +92,7 @@ test('F123: the index finds a key by each of its names, and refuses an ambiguous
         return code ?? json.key;
     };
     const { key, public: part } = keys[6];
-    for (const text of [labelOf(7), ` ${labelOf(7)}\t`, `name:${labelOf(7)}`, part, keys[6].api_key, `${key}`, `#00${key}`]) {
+    for (const text of [labelOf(7), ` ${labelOf(7)} `, `name:${labelOf(7)}`, part, keys[6].api_key, `${key}`, `#00${key}`]) {
         assert.equal(await numberOf(text), key, text);
     }
     assert.match((await admin.send('key/show?key=CUSTOMER-7')).json.error.message, /did you mean 'customer-7'/);

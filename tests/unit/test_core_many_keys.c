@@ -130,8 +130,10 @@ static void F123_a_budget_binds_when_its_scope_has_65536(void **state)
 static void become_admin(struct rig *g)
 {
     struct proto_command c = command(g, PROTO_CMD_token_create);
-    c.body.token_create = (struct proto_token_create){
-        .public = S("0000admin"), .secret = secret(ADMIN), .label = S(""), .role = PROTO_ROLE_admin};
+    c.body.token_create = (struct proto_token_create){.public = S("0000admin000"),
+                                                      .secret = secret(ADMIN),
+                                                      .label = S("backend"),
+                                                      .role = PROTO_ROLE_admin};
     assert_int_equal(apply(g, &c), PROTO_OK);
     g->cred = secret(ADMIN);
 }
