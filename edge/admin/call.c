@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/admin/call.h"
 
+#include "edge/admin/repeat.h"
 #include "edge/base/sender.h"
 #include "proto/admin/person.h"
 #include "proto/base/format.h"
@@ -82,6 +83,7 @@ static void send_json(struct admin_call *c, int status)
         {"Cross-Origin-Resource-Policy", "same-origin"},
         {"WWW-Authenticate", status == 401 ? "Bearer" : NULL},
         {"Retry-After", c->retry_after[0] != '\0' ? c->retry_after : NULL},
+        {"Idempotent-Replayed", c->is_replay ? "true" : NULL},
         {"Allow", status == 405 ? c->method : NULL},
         {"Set-Cookie", status == 200 && c->cookie[0] != '\0' ? c->cookie : NULL},
         {"Set-Cookie", status == 200 && c->other_cookie[0] != '\0' ? c->other_cookie : NULL}};
@@ -103,12 +105,20 @@ static void wipe_password(const struct admin_call *c)
         explicit_bzero((char *)yyjson_mut_get_str(v), yyjson_mut_get_len(v));
 }
 
+void admin_call_release(struct admin_call *c)
+{
+    if (c->release != NULL)
+        c->release(c->own);
+    c->release = NULL;
+    c->own = NULL;
+}
+
 struct http_request *admin_call_hand_over(struct admin_call *c)
 {
     struct http_request *req = c->req;
     TAILQ_REMOVE(&c->port->calls, c, link);
-    if (c->release != NULL)
-        c->release(c->own);
+    admin_call_release(c);
+    admin_repeat_free(c);
     admin_task_close(&c->task);
     wipe_password(c);
     yyjson_mut_doc_free(c->doc);
@@ -120,6 +130,8 @@ struct http_request *admin_call_hand_over(struct admin_call *c)
 
 void admin_call_reply(struct admin_call *c, int status)
 {
+    if (admin_repeat_takes_reply(c, status))
+        return;
     if (!c->streaming)
         send_json(c, status);
     else if (status == 200)
@@ -211,6 +223,11 @@ bool admin_answer_row(const struct ledger_answer *a, unsigned query, union admin
 
 /* ---- the ledger ---- */
 
+static bool is_abandoned(const struct admin_call *c)
+{
+    return http_request_is_gone(c->req) && !admin_repeat_has_steps(c);
+}
+
 static void unavailable(struct admin_call *c)
 {
     if (c->task.takes_failures)
@@ -236,6 +253,7 @@ static void open_org(struct admin_call *c)
 {
     struct proto_command open = {.head = c->command.head, .body.org_open.reason = {"", 0}};
     open.head.kind = PROTO_CMD_org_open;
+    open.head.attempt.n = 0;
     ledger_new_id(&open.head.id);
     c->opened = true;
     if (ledger_client_submit(c->port->ledger, &open, LEDGER_WAIT_MS, false, on_opened, c) < 0)
@@ -273,7 +291,7 @@ static bool has_room(struct admin_call *c, uint32_t rows)
 
 static void take_rows(struct admin_call *c, const struct ledger_answer *a)
 {
-    if (a->outcome != LEDGER_ANSWERED || a->answer == NULL || http_request_is_gone(c->req)) {
+    if (a->outcome != LEDGER_ANSWERED || a->answer == NULL || is_abandoned(c)) {
         unavailable(c);
         return;
     }
@@ -296,7 +314,7 @@ static bool send_query(struct admin_call *c)
     struct ledger_client *ledger =
         proto_query_about_usage(c->query.head.kind) ? c->port->reports : c->port->ledger;
     c->turn = ADMIN_ASKS;
-    return !http_request_is_gone(c->req) &&
+    return !is_abandoned(c) &&
            ledger_client_query(ledger, &c->query, false, LEDGER_WAIT_MS, on_rows, c) >= 0;
 }
 
@@ -345,7 +363,10 @@ void admin_call_ask(struct admin_call *c, admin_step *then)
 static void on_result(void *arg, const struct ledger_answer *a)
 {
     struct admin_call *c = arg;
-    if (a->outcome == LEDGER_ANSWERED && a->result != NULL)
+    const bool is_decided = a->outcome == LEDGER_ANSWERED && a->result != NULL;
+    if (is_decided && admin_repeat_takes_result(c, a->result))
+        return;
+    if (is_decided)
         c->then(c, a);
     else if (a->outcome == LEDGER_UNKNOWN && !c->task.takes_failures)
         admin_call_fail(c, 504, "outcome_unknown",
@@ -358,6 +379,7 @@ static void on_result(void *arg, const struct ledger_answer *a)
 void admin_call_submit(struct admin_call *c, admin_step *then)
 {
     c->then = then;
+    admin_repeat_stamp(c);
     if (ledger_client_submit(c->port->ledger, &c->command, LEDGER_WAIT_MS, false, on_result, c) < 0)
         unavailable(c);
 }

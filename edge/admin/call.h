@@ -22,6 +22,8 @@ enum {
     ADMIN_MEMBER_CALLS_MAX = 16, /* of one member in a party */
 };
 
+#define ADMIN_COMMAND_ID "x-holdfast-command-id"
+
 struct admin_call;
 /* Gets an answer that the ledger has given; of a query, only one with the code OK. */
 typedef void admin_step(struct admin_call *c, const struct ledger_answer *a);
@@ -64,6 +66,8 @@ struct admin_call {
     const char *location;     /* of what an answer 201 has made */
     struct edge_sign_in attempt; /* for the log, if it is refused */
     bool takes_refusals; /* `then` also gets a query's answer with another code than OK */
+    struct admin_repeat *repeat; /* for repeat.h; NULL: it has no Idempotency-Key */
+    bool is_replay;              /* the answer is that of an earlier request */
 
     /* of an operation */
     const struct admin_noun *noun;
@@ -96,6 +100,8 @@ struct proto_str admin_call_seal_name(struct admin_call *c, struct proto_str nam
 struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *req);
 /* Sends c->out. A stream is ended; with another status than 200 so that the client sees a break. */
 void admin_call_reply(struct admin_call *c, int status);
+/* Frees c->own before the call ends. */
+void admin_call_release(struct admin_call *c);
 /* Frees the call without an answer. Returns its request, which the caller must complete. */
 struct http_request *admin_call_hand_over(struct admin_call *c);
 /* All three return false. code: static text. field: NULL: none. */

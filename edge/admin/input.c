@@ -54,7 +54,7 @@ static bool read_body(struct admin_call *c)
 
 static bool read_id(struct admin_call *c)
 {
-    static const char name[] = "x-holdfast-command-id";
+    static const char name[] = ADMIN_COMMAND_ID;
     struct proto_uuid *id = &c->command.head.id;
     const char *text = http_request_header(c->req, name);
     if (text == NULL)

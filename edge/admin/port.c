@@ -4,11 +4,13 @@
 #include "edge/admin/call.h"
 #include "edge/admin/cluster.h"
 #include "edge/admin/price_edit.h"
+#include "edge/admin/repeat.h"
 #include "edge/admin/trial.h"
 #include "edge/exchange/exchange.h"
 #include "edge/web/files.h"
 #include "proto/admin/head.h"
 #include "proto/admin/import/import.h"
+#include "proto/base/str.h"
 #include "proto/http/server.h"
 #include "proto/text/printed.h"
 
@@ -119,6 +121,16 @@ static void on_head(void *context, struct http_request *req)
         http_request_limit_body(req, BODY_MAX);
 }
 
+/* The other routes sign people in or talk to Stripe, which the ledger's record cannot cover. */
+static bool read_input(struct admin_call *c, const struct admin_route *route)
+{
+    const bool repeats = route->serve == admin_operation_run || route->serve == serve_import ||
+                         base_starts_with(route->path, "/admin/v1/price/") ||
+                         base_starts_with(route->path, "/admin/v1/provider/");
+    return admin_input_read(c) &&
+           admin_repeat_read(c, repeats ? ADMIN_REPEAT_GOES_ON : ADMIN_REPEAT_REFUSED);
+}
+
 static void on_request(void *context, struct http_request *req)
 {
     struct edge_admin *port = context;
@@ -136,7 +148,7 @@ static void on_request(void *context, struct http_request *req)
         admin_call_fail(c, 405, "wrong_method", "this path takes %s", route.method);
     else if (!admin_share_of_sender(c))
         admin_call_busy(c);
-    else if (is_webhook(req) || admin_is_trial(req) || admin_input_read(c))
+    else if (is_webhook(req) || admin_is_trial(req) || read_input(c, &route))
         route.serve(c);
 }
 
@@ -183,6 +195,7 @@ int edge_admin_connect(struct edge_admin *port, uv_loop_t *loop, char error[BASE
 {
     struct ledger_client_config link = port->config->link;
     link.loop = loop;
+    port->loop = loop;
     port->reloaded = port->config;
     TAILQ_INIT(&port->calls);
     const int rc = ledger_client_new(&port->ledger, &link, error);
@@ -243,6 +256,7 @@ void edge_admin_close(struct edge_admin *port)
         return;
     if (port->server != NULL)
         http_server_close(port->server, NULL, NULL);
+    admin_repeat_stop_all(port);
     ledger_client_free(port->ledger);
     ledger_client_free(port->reports);
     admin_shelf_close(&port->shelf);

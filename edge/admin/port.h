@@ -46,6 +46,7 @@ struct edge_admin {
     const struct edge_config *config;
     /* This has the newest [courier], [people] and [sso]. It can be freed in the loop's next turn. */
     const struct edge_config *reloaded;
+    uv_loop_t *loop;
     struct ledger_client *ledger;
     struct ledger_client *reports;  /* for questions about usage, which can be slow */
     struct http_server *server;     /* NULL: it is not open */

@@ -10,6 +10,7 @@
 
 #include "edge/admin/edit_token.h"
 #include "edge/admin/price_preview.h"
+#include "edge/admin/repeat.h"
 #include "edge/exchange/context.h"
 #include "proto/message/bounds.h"
 #include "proto/prices/change.h"
@@ -190,12 +191,11 @@ static void read_version(struct admin_call *c, uint32_t version, struct prices *
 
 /* ---- sending the next version ---- */
 
-static void reply(struct admin_call *c, uint32_t version)
+static void write_version(struct admin_call *c, uint32_t version)
 {
     const struct change *change = c->own;
     yyjson_mut_obj_add_uint(c->doc, c->out, "version", version);
     yyjson_mut_obj_add_bool(c->doc, c->out, "dry_run", change->dry_run);
-    admin_call_reply(c, 200);
 }
 
 static void on_part(struct admin_call *c, const struct ledger_answer *a);
@@ -204,10 +204,13 @@ static void send_part(struct admin_call *c)
 {
     struct change *change = c->own;
     prices_next_part(&change->next, &c->command.body.price_import, change->rows);
-    if (c->command.body.price_import.last)
+    if (c->command.body.price_import.last) {
         c->command.head.id = change->id;
-    else
+        write_version(c, c->command.body.price_import.version);
+        admin_repeat_draft(c, c->out);
+    } else {
         ledger_new_id(&c->command.head.id);
+    }
     admin_call_submit(c, on_part);
 }
 
@@ -222,7 +225,7 @@ static void on_part(struct admin_call *c, const struct ledger_answer *a)
         send_part(c);
     } else {
         edge_prices_refresh(c->port->calls_context->prices);
-        reply(c, part->version);
+        admin_call_reply(c, 200);
     }
 }
 
@@ -261,7 +264,8 @@ static void send_next(struct admin_call *c)
         admin_price_warn(c, &change->old, &change->edit);
     }
     if (change->dry_run || changed == 0) {
-        reply(c, change->active);
+        write_version(c, change->active);
+        admin_call_reply(c, 200);
         return;
     }
     prices_name_source(source, true, change->source);

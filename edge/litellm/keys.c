@@ -3,6 +3,7 @@
  */
 #include "edge/litellm/job.h"
 
+#include "edge/admin/repeat.h"
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
 
@@ -95,8 +96,12 @@ static void check_alias(struct litellm_job *j)
 
 static void make_text(struct litellm_job *j)
 {
-    uint8_t random[8 + 32];
-    base_random(random, sizeof random);
+    uint8_t random[ADMIN_SEED_BYTES];
+    const uint8_t *seed = admin_repeat_seed(j->call);
+    if (seed != NULL)
+        memcpy(random, seed, sizeof random);
+    else
+        base_random(random, sizeof random);
     proto_key_make(random, random + 8, j->secret);
     sodium_memzero(random, sizeof random);
     memcpy(j->public_part, j->secret + strlen("sk-hf-"), PROTO_KEY_PUBLIC_LEN);

@@ -218,11 +218,12 @@ static enum proto_code check_end(const struct proto_command *c)
                          c->body.repeat_end.status != 0);
 }
 
-/* An API key has no allowance, so nothing would bound its records. */
+/* Other senders change nothing and have no allowance, so nothing would bound their records. */
 static enum proto_code may_end(struct core_machine *m, const struct core_command *x)
 {
     (void)m;
-    return x->who.role == PROTO_ROLE_key ? PROTO_FORBIDDEN : PROTO_OK;
+    const uint32_t to_change = PROTO_RIGHT_manage | PROTO_RIGHT_account | PROTO_RIGHT_providers;
+    return x->who.rights & to_change ? PROTO_OK : PROTO_FORBIDDEN;
 }
 
 static void run_end(struct core_machine *m, struct core_command *x)

@@ -67,7 +67,8 @@ const RIGHTS = [
     [EVERYBODY, ['heads']],
     [['operator token'], ['head_close']],
     [KNOWN, ['whoami', 'price/active', 'provider/models'], NO_CHILD_OVER_HTTP],
-    [KNOWN, ['operations']],
+    [KNOWN, ['operations', 'repeat']],
+    [[...MANAGERS, 'member', 'viewer', 'providers service'], ['repeat_end']],
     [EVERYBODY, ['prices'], { http: { may: KNOWN, ...NO_CHILD_OVER_HTTP.http } }],
 
     // Providers. The service's token has no HMAC, so only the ledger accepts it
@@ -242,7 +243,7 @@ const fieldsOf = (fields, on) => (typeof fields === 'function' ? fields(on) : fi
 /** Each way sends the row's request for cells of {me, org}, and returns their codes. */
 const PORT = {
     async send(row, cells, on) {
-        const requests = cells.map(({ me, org }) => [row.kind, { cred: on.cast.cred[me], org: row.newOrg ? uuidText(port.newId()) : org }, fieldsOf(row.body, { ...on, me })]);
+        const requests = cells.map(({ me, org }) => [row.kind, { cred: on.cast.cred[me], org: row.newOrg ? uuidText(port.newId()) : org, ...row.head?.() }, fieldsOf(row.body, { ...on, me })]);
         const codes = [];
         if (row.kind in COMMANDS) {
             for (const some of row.alone ? requests.map((one) => [one]) : [requests]) {

@@ -111,3 +111,13 @@ test('a_wrong_price_change_names_its_cause_and_makes_no_version', async () => {
     assert.match(warnings.join('\n'), /one token.*\n.*gpt-4o keeps its price/);
     assert.equal(await activeVersion(), version);
 });
+
+test('F123 a repeated rollback of prices and a repeated provider change make one version each', async () => {
+    await editor.ok('price/set', { model: 'twice', input: '1', output: '2' });
+    for (const [path, body] of [['price/rollback', {}], ['provider/route', { model: 'twice', to: ['openai=gpt-4o'] }]]) {
+        const client = editor.with({ 'idempotency-key': path });
+        const first = await client.ok(path, body);
+        assert.deepEqual(await client.ok(path, body), first);
+    }
+    assert.doesNotMatch(await allPrices(), /"twice"/);
+});

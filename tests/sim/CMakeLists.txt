@@ -21,7 +21,7 @@ set_tests_properties(sim.mutants_of_pump PROPERTIES TIMEOUT 300)
 # The ledger's machine against an independent shadow of its rules. More: bin/core-shadow --seeds 20000
 set(shadow billing_draw.c books.c people_draw.c people_draw_access.c shadow_access.c people_draw_keys.c secrets.c
            shadow_billing_check.c shadow_debt.c shadow_forecast.c shadow_refusing.c shadow_heads.c shadow_money.c shadow_payments.c
-           shadow_plans.c shadow_restores.c shadow_topup.c shadow_batches.c shadow_batches_check.c shadow_batches_quota.c shadow_notes.c
+           shadow_plans.c shadow_repeats.c shadow_restores.c shadow_topup.c shadow_batches.c shadow_batches_check.c shadow_batches_quota.c shadow_notes.c
            shadow.c shadow_alerts.c shadow_outages.c shadow_budgets.c shadow_guardrails.c
            shadow_aside.c shadow_child_calls.c shadow_children.c
            shadow_hold.c shadow_invites.c shadow_keys.c shadow_leases.c shadow_logins.c shadow_member_budgets.c

@@ -476,6 +476,11 @@ static void run_seed(uint64_t seed)
         entry();
         learn_secrets();
     }
+    for (int i = 0; i < 60; i++) {
+        pass_time();
+        make_attempt();
+        entry();
+    }
     for (int i = 0; i < 4; i++) {
         make_reset_and_note();
         entry();

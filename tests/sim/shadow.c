@@ -280,7 +280,7 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_key_create *key = &c->body.key_create;
     if (c->head.kind == PROTO_CMD_guardrail_put && guard->whole_request != 0)
         return 21;
-    if (shadow_inherits_is_new(c))
+    if (shadow_inherits_is_new(c) || c->head.attempt.n > 0)
         return 21;
     if ((c->head.kind == PROTO_CMD_key_create && key->customer.n > 0) ||
         (c->head.kind == PROTO_CMD_key_set && c->body.key_set.customer.n > 0))
@@ -575,6 +575,8 @@ static bool has_whole_zone(const struct proto_org_set *v)
 /* The values that these streams get wrong on purpose. */
 static unsigned check_values(const struct proto_command *c)
 {
+    if (c->head.kind == PROTO_CMD_repeat_end)
+        return c->head.attempt.e->answer.n > 0 ? PROTO_OK : PROTO_MALFORMED;
     const unsigned code = shadow_children_values(c);
     if (code != PROTO_OK)
         return code;
@@ -794,8 +796,11 @@ static void execute(struct shadow *s, const struct proto_command *c,
         shadow_code(r, code);
     else if (kind == PROTO_CMD_reserve)
         shadow_reserve(s, org, by.key, c, digest, r);
-    else
+    else if (shadow_attempt_is_behind(s, c))
+        shadow_code(r, PROTO_IDEMPOTENT_REPEAT);
+    else if (kind != PROTO_CMD_repeat_end)
         run_once(s, org, &by, c, digest, r);
+    shadow_attempt_step(s, c, r);
 }
 
 void shadow_command(struct shadow *s, const struct proto_command *c,

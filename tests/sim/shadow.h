@@ -289,6 +289,15 @@ struct shadow_hold {
     int64_t heard_us, missed_us; /* its last reserve or extend; when it was missed since, or 0 */
 };
 
+enum { SHADOW_REQUESTS = 3 };
+struct shadow_request {
+    struct proto_hash key, digest;
+    struct proto_uuid by; /* the attempt that has made the last step */
+    uint32_t steps;
+    bool ended;
+    int64_t last_us;
+};
+
 struct shadow_done {
     unsigned org; /* SHADOW_ORGS: none */
     struct proto_hash cred, digest;
@@ -418,6 +427,7 @@ struct shadow {
     unsigned times_set;
     uint64_t index, term;
     uint32_t ordinal;
+    struct shadow_request request[SHADOW_REQUESTS];
     bool has_setting[2], has_added_edge;
     struct proto_hash operator_hash, pending_by; /* the operator then */
     struct shadow_org org[SHADOW_ORGS];
@@ -852,6 +862,11 @@ void shadow_login_add(struct shadow *s, unsigned made_by, const struct proto_has
                       struct shadow_login l);
 void shadow_login_command(struct shadow *s, unsigned org, const struct shadow_sender *by,
                           const struct proto_command *c, struct proto_result *r);
+
+/* ---- shadow_repeats.c ---- */
+bool shadow_attempt_is_behind(struct shadow *s, const struct proto_command *c);
+void shadow_attempt_step(struct shadow *s, const struct proto_command *c,
+                         const struct proto_result *r);
 
 /* ---- shadow_names.c: blocked customers ---- */
 bool shadow_is_blocked(const struct shadow *s, struct shadow_org *o, struct proto_str customer);

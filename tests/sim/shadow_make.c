@@ -769,6 +769,27 @@ void make_reset_and_note(void)
     send(&c);
 }
 
+void make_attempt(void)
+{
+    static const uint8_t kinds[] = {PROTO_CMD_org_resume, PROTO_CMD_org_resume,
+                                    PROTO_CMD_team_delete, PROTO_CMD_repeat_end};
+    struct proto_command c = command(kinds[rnd(sizeof kinds)], 0, w.operator);
+    c.head.id = fresh_id(w.clock_us);
+    c.head.attempt.n = 1;
+    c.head.attempt.e[0] = (struct proto_attempt){.key = secret_of(1 + (uint32_t)rnd(SHADOW_REQUESTS)),
+                                                 .digest = secret_of(1 + one_in(6)),
+                                                 .id = {{(uint8_t)(1 + rnd(2))}},
+                                                 .steps = (uint32_t)rnd(3),
+                                                 .answer = proto_str_of(one_in(5) ? "" : "sealed")};
+    if (c.head.kind == PROTO_CMD_repeat_end)
+        c.body.repeat_end.status = 200;
+    if (c.head.kind == PROTO_CMD_team_delete)
+        c.body.team_delete.team = 99;
+    send(&c);
+    if (one_in(4))
+        send(&c);
+}
+
 void make_key(unsigned org)
 {
     struct shadow_org *o = &w.shadow.org[org];

@@ -48,6 +48,8 @@ void make_one(void);
 void make_key(unsigned org);
 /* The commands that follow the loss of a machine. */
 void make_reset_and_note(void);
+/* A command of one of several attempts that compete for few Idempotency-Keys. */
+void make_attempt(void);
 void make_level(void); /* raises it by one */
 void make_begin(void); /* genesis, orgs, teams: one entry */
 /* Reads the numbers and secrets of keys, and the operator's secret, from the shadow. */

@@ -207,20 +207,23 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
                     code, "%s", message);
 }
 
+/* The key returns the first answer, with its secret. The command id also protects a repeat after a
+ * day, in another session, or at an edge that takes no key. */
 static int change(struct remote *r, yyjson_mut_val *parameters, yyjson_mut_val *object)
 {
     struct ctl *c = r->c;
-    char field[64] = "x-holdfast-command-id: ";
+    char field[64] = "x-holdfast-command-id: ", key[64] = "idempotency-key: ";
     if (proto_uuid_none(&c->command_id))
         ledger_new_id(&c->command_id);
     proto_uuid_print(&c->command_id, field + strlen(field));
+    proto_uuid_print(&c->command_id, key + strlen(key));
     char *body = yyjson_mut_val_write(object, 0, NULL);
     if (!body)
         return ctl_fail(c, CTL_USAGE, "usage", "an option is not UTF-8");
     r->message = (struct request_message){
-        .headers = {field, "content-type: application/json", same_origin}, .body = body};
+        .headers = {field, key, "content-type: application/json", same_origin}, .body = body};
     if (r->skips_checks)
-        r->message.headers[3] = "x-holdfast-edge-checks: no";
+        r->message.headers[4] = "x-holdfast-edge-checks: no";
     int rv = perform(r, parameters, "outcome_unknown", &c->out);
     r->message = (struct request_message){.headers = {same_origin}};
     if (rv == CTL_UNAVAILABLE)

@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-enum { REQUEST_HEADERS_MAX = 4, REQUEST_WHY_MAX = 256 };
+enum { REQUEST_HEADERS_MAX = 5, REQUEST_WHY_MAX = 256 };
 
 enum request_outcome {
     REQUEST_ANSWERED, /* with any status */

@@ -3,6 +3,7 @@
  */
 #include "proto/admin/preview/hook.h"
 
+#include "proto/admin/budget_rules.h"
 #include "proto/admin/task/update.h"
 
 /* `key create` with `update` also sets the key's budget, which is no column of the key. */
@@ -22,14 +23,16 @@ static void add_budget_of_key(struct admin_task *t, yyjson_mut_val *changes)
     admin_put(doc, change, "after", yyjson_mut_val_mut_copy(doc, after));
 }
 
+/* The lists are written twice if the answer has a draft, so they are copied. */
 static void write_lists(struct admin_task *t, yyjson_mut_val *changes, yyjson_mut_val *effects)
 {
     yyjson_mut_doc *doc = t->reader.doc;
     if (t->dry_run)
         admin_put(doc, t->out, "dry_run", yyjson_mut_true(doc));
     add_budget_of_key(t, changes);
-    while (t->update != NULL && yyjson_mut_arr_size(t->update->effects) > 0)
-        yyjson_mut_arr_prepend(effects, yyjson_mut_arr_remove_last(t->update->effects));
+    yyjson_mut_val *earlier = yyjson_mut_val_mut_copy(doc, t->update ? t->update->effects : NULL);
+    while (yyjson_mut_arr_size(earlier) > 0)
+        yyjson_mut_arr_prepend(effects, yyjson_mut_arr_remove_last(earlier));
     admin_put(doc, t->out, "changes", changes);
     admin_put(doc, t->out, "effects", effects);
     JSON_EACH (effect, effects)
@@ -54,5 +57,13 @@ void admin_preview_tell(struct admin_task *t, const struct proto_result *result)
     }
     if (yyjson_mut_obj_get(t->out, "existed") == NULL || p->existed)
         admin_put(p->doc, t->out, "existed", yyjson_mut_bool(p->doc, p->existed));
-    write_lists(t, preview_changes(p), p->effects);
+    write_lists(t, preview_changes(p), yyjson_mut_val_mut_copy(p->doc, p->effects));
+}
+
+bool admin_preview_redefines_budget(const struct admin_task *t)
+{
+    const struct admin_preview *p = t->preview;
+    if (p == NULL || p->columns == NULL || !p->existed)
+        return false;
+    return admin_budget_is_redefined(&p->before.budget, &p->after.budget);
 }

@@ -35,6 +35,8 @@ bool admin_preview_is_asking(const struct admin_task *t);
 void admin_preview_tell(struct admin_task *t, const struct proto_result *result);
 /* Completes the answer to a request that needs no command, because the record is as wanted. */
 void admin_preview_tell_unchanged(struct admin_task *t);
+/* Returns whether the previewed `budget put` changes what an existing budget counts. */
+bool admin_preview_redefines_budget(const struct admin_task *t);
 void admin_preview_close(struct admin_task *t);
 
 #endif

@@ -88,8 +88,10 @@ struct admin_task {
      * its notices. It may be NULL. */
     struct admin_shelf *shelf;
     const char *issuer; /* This is the operator's name and address for statements, or "". */
+    bool wants_draft;   /* See draft.h. */
 
     /* ---- The caller reads these fields. ---- */
+    yyjson_mut_val *draft; /* It is set before the decisive command, and the caller clears it. */
     struct proto_query query;
     admin_on_result *on_result;
     struct base_buf output;

@@ -13,6 +13,7 @@ import { bytesOf, encode } from './wire.mjs';
  * @property {(cast: Cast) => Promise<object>} [prepare] makes what the request is about: `it`
  * @property {object|Fields} [body] at the ledger's port. Default: `it`
  * @property {object|Fields} [http] at the route. Default: the same
+ * @property {() => object} [head] more fields of the command's head
  * @property {boolean} [noOrg] it names no org
  * @property {boolean} [newOrg] it names the org that it makes
  * @property {boolean} [alone] the leader takes only one at a time
@@ -171,6 +172,8 @@ export const REQUESTS = {
     'provider/changes': list('provider/changes', { noOrg: true }),
     'price/active': list('price/active', { noOrg: true }),
     whoami: list('whoami', { noOrg: true }),
+    repeat: { noOrg: true, body: () => ({ name: secret().toString('hex') }) },
+    repeat_end: { noOrg: true, body: { status: 200 }, head: () => ({ attempt: [{ key: secret(), answer: randomBytes(50) }] }) },
 
     org_create: { route: 'org/create', noOrg: true, newOrg: true, body: () => ({ name: word() }) },
     'orgs of the cluster': list('org/list', { noOrg: true }),

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A *draft* is a task's answer as far as it is known before the decisive command. The admin API stores
+ * it with that command. If the task is then cut off, a repeat of the request completes the draft. It
+ * does not run the task again, because names and records may have changed since.
+ */
+#ifndef HOLDFAST_PROTO_ADMIN_TASK_DRAFT_H
+#define HOLDFAST_PROTO_ADMIN_TASK_DRAFT_H
+
+#include "proto/admin/task/task.h"
+
+/* Sets t->draft if the caller wants one. `write` must only add the answer to t->out. `counts` says
+ * that the command makes or redefines a budget, whose spending is counted afterwards. */
+void admin_draft_write(struct admin_task *t, admin_stage *write, bool counts);
+/* Makes a task that has not begun end with the draft in t->out. `result` is the command's. */
+void admin_draft_complete(struct admin_task *t, const struct proto_result *result);
+
+#endif
