@@ -289,6 +289,9 @@ static uint32_t level_of_fields(const struct proto_command *c)
         return 21;
     if (c->head.kind == PROTO_CMD_budget_put && budget->recount)
         return 21;
+    if (c->head.kind == PROTO_CMD_budget_put && budget->scope == PROTO_SCOPE_key &&
+        budget->selector.n > 0 && !(budget->budget && budget->given))
+        return 21;
     if (c->head.kind == PROTO_CMD_budget_put && budget->replaceable)
         return 20;
     for (uint32_t i = 0; c->head.kind == PROTO_CMD_reserve && i < c->body.reserve.candidates.n; i++)

@@ -773,6 +773,16 @@ void shadow_window(const struct shadow_org *o, unsigned window, int64_t time_us,
                    int64_t *end_us);
 bool shadow_name_is(const struct shadow_name *n, struct proto_str s);
 struct shadow_name shadow_name_of(struct proto_str s);
+static inline bool shadow_is_of_spenders(const struct shadow_budget *b)
+{
+    return b->scope == PROTO_SCOPE_member || b->scope == PROTO_SCOPE_key;
+}
+/* Returns the member or key that the budget would count a call of this key for. */
+static inline uint32_t shadow_spender(const struct shadow_org *o, const struct shadow_budget *b,
+                                      uint32_t key)
+{
+    return b->scope == PROTO_SCOPE_key ? key : o->key[key].user;
+}
 static inline bool shadow_wild(const struct shadow_budget *b)
 {
     return strcmp(b->selector.s, "*") == 0;
@@ -786,7 +796,8 @@ int64_t shadow_ahead(struct shadow *s, unsigned org, const struct shadow_line *l
 struct shadow_counter *shadow_counter_make(struct shadow *s, unsigned org,
                                            const struct shadow_line *l);
 /* The name that a refusal gives, if the budget has one counter. */
-const char *shadow_budget_name(const struct shadow_org *o, const struct shadow_budget *b);
+const char *shadow_budget_name(const struct shadow_org *o, const struct shadow_budget *b,
+                               const struct shadow_name *instance);
 /* The budget's counter of today; name: whose, if it has several. */
 struct shadow_line shadow_line(struct shadow *s, unsigned org, uint32_t number,
                                struct proto_str name);

@@ -108,7 +108,7 @@ static struct shadow_name whose(const struct shadow *s, const struct shadow_coun
     if (b->scope == PROTO_SCOPE_team)
         return o->team[b->subject];
     if (b->scope == PROTO_SCOPE_key)
-        return o->key[b->subject].label;
+        return shadow_name_of(proto_str_of(shadow_budget_name(o, b, &c->instance)));
     if (strcmp(c->instance.s, SHADOW_SHARED) == 0 || b->scope == PROTO_SCOPE_member ||
         shadow_name_is_forgotten(s, c))
         return (struct shadow_name){{0}};
@@ -156,17 +156,20 @@ bool shadow_alert_of(const struct shadow *s, unsigned org, const struct shadow_l
                                .spent = c->spent,
                                .limit = thresholds(b, c).whole};
     a->percent = percent_of(a->spent, a->limit);
-    if (!l->counter && shadow_wild(b) && b->scope != PROTO_SCOPE_member &&
+    if (!l->counter && shadow_wild(b) && !shadow_is_of_spenders(b) &&
         strcmp(l->instance.s, SHADOW_SHARED) != 0)
         a->name = l->instance;
     return true;
 }
 
-static bool has_mails(const struct shadow *s, unsigned org, const struct shadow_budget *b)
+static bool has_mails(const struct shadow *s, const struct shadow_counter *c,
+                      const struct shadow_budget *b)
 {
-    const struct shadow_org *o = &s->org[org];
+    const struct shadow_org *o = &s->org[c->org];
+    const uint32_t key = shadow_subject(b, &c->instance);
     if (b->scope == PROTO_SCOPE_key)
-        return shadow_level(s) >= 19 && o->key[b->subject].user && !shadow_is_run_budget(o, b);
+        return shadow_level(s) >= 19 && key <= o->keys && o->key[key].user &&
+               !shadow_is_run_budget(o, b);
     return b->scope == PROTO_SCOPE_member;
 }
 
@@ -188,7 +191,7 @@ static void look(struct shadow *s, struct shadow_counter *c, bool refused)
     c->refused = (c->refused && level >= 85) || (refused && level >= 90 && level < 100);
     const unsigned reached = untold(&t, c->told, c->refused ? 100 : level);
     c->known = t;
-    c->awaits_mail = has_mails(s, c->org, b) && shadow_level(s) >= 11 && level < 80;
+    c->awaits_mail = has_mails(s, c, b) && shadow_level(s) >= 11 && level < 80;
     if (!reached && !c->watched)
         return;
     struct shadow_alert a = {.org = c->org,
@@ -222,7 +225,7 @@ static void mail_member(struct shadow *s, struct shadow_counter *c, bool refused
     int64_t end_us;
     const struct shadow_org *o = &s->org[c->org];
     const struct shadow_budget *b = budget_of(s, c, &end_us);
-    if (!b || !has_mails(s, c->org, b))
+    if (!b || !has_mails(s, c, b))
         return;
     const int64_t whole = thresholds(b, c).whole;
     const struct shadow_alert a = {.org = c->org,

@@ -293,6 +293,8 @@ struct shadow_heads {
     X(default_gave_way_to_team)                                                                    \
     X(default_gave_way_to_name)                                                                    \
     X(team_default_carried)                                                                        \
+    X(key_spending_carried)                                                                        \
+    X(key_default_refuses)                                                                         \
     X(cap_added_to_default)                                                                        \
     X(recount_lowers)                                                                              \
     X(edit_ends_raise)                                                                             \

@@ -52,7 +52,7 @@ static unsigned put_refused(const struct shadow_org *o, uint32_t number,
     unsigned siblings = 0;
     if (b->scope == PROTO_SCOPE_team && (b->subject == 0 || b->subject > o->teams))
         return PROTO_TEAM_UNKNOWN;
-    if (b->scope == PROTO_SCOPE_key && (b->subject == 0 || b->subject > o->keys))
+    if (b->scope == PROTO_SCOPE_key && b->subject > o->keys)
         return PROTO_KEY_UNKNOWN;
     for (uint32_t i = 1; i <= o->budgets; i++)
         siblings += i != number && o->budget[i].live && same_thing(&o->budget[i], b);
@@ -302,13 +302,16 @@ static bool fit_to_scope(const struct shadow *s, const struct shadow_budget *old
                            1u << PROTO_SCOPE_session;
     const bool gives_team = c->budget && c->given ? GIVES(team) : c->team != 0;
     if (shadow_level(s) >= 20 && shadow_wild(b) && (named >> b->scope & 1)) {
-        if (old && old->scope == PROTO_SCOPE_member && !gives_team)
+        if (old && shadow_is_of_spenders(old) && !gives_team)
             b->team = 0;
         return true;
     }
     b->replaceable = false;
-    if (b->scope == PROTO_SCOPE_member && !b->subject)
+    if (shadow_is_of_spenders(b) && !b->subject) {
+        if (old && shadow_is_of_spenders(old) && old->scope != b->scope && !gives_team)
+            b->team = 0;
         return !c->replaceable;
+    }
     b->team = 0;
     return !c->replaceable && !c->team;
 }
@@ -357,7 +360,8 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
     if (old && c->given) {
         b = merged(*old, &b, c);
         if (b.soft > b.limit || (b.limit == PROTO_NO_LIMIT && b.mode != PROTO_MODE_throttle) ||
-            (b.scope == PROTO_SCOPE_member && shadow_level(s) < 5)) {
+            (b.scope == PROTO_SCOPE_member && shadow_level(s) < 5) ||
+            (b.scope == PROTO_SCOPE_key && shadow_wild(&b) && shadow_level(s) < 21)) {
             shadow_code(r, PROTO_MALFORMED);
             return;
         }
@@ -420,7 +424,7 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
         move_counters(s, org, number);
         remember(s, org, number);
     }
-    if (!c->recount)
+    if (!c->recount && !(same && shadow_has_carried(s, &was, &b)))
         shadow_carry(s, org, number, true);
     shadow_lead_raises_review(s, org, &was, &b);
     count(s, org, number, c);
@@ -475,6 +479,13 @@ void shadow_budget_raise(struct shadow *s, unsigned org, const struct shadow_sen
     if (r->code == PROTO_OK && shadow_wild(l.budget) && l.budget->scope == PROTO_SCOPE_member &&
         !shadow_role(o, shadow_member_named(c->name)))
         shadow_code(r, PROTO_MEMBER_UNKNOWN);
+    if (r->code == PROTO_OK && shadow_wild(l.budget) && l.budget->scope == PROTO_SCOPE_key) {
+        const uint32_t key = shadow_member_named(c->name);
+        if (key == 0 || key > o->keys)
+            shadow_code(r, PROTO_KEY_UNKNOWN);
+        else if (o->key[key].revoked)
+            shadow_code(r, PROTO_KEY_REVOKED);
+    }
     if (r->code != PROTO_OK)
         return;
     struct shadow_counter *counter = l.counter ? l.counter : shadow_counter_make(s, org, &l);

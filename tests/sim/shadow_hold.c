@@ -419,9 +419,9 @@ void shadow_lines_of(const struct shadow *s, const struct shadow_hold *h, struct
             line[i].end_us = INT64_MAX;
         if (b->live && b->generation == c->generation)
             line[i].budget = b;
-        line[i].named = c->instance.s[0] && b->scope != PROTO_SCOPE_member
+        line[i].named = c->instance.s[0] && !shadow_is_of_spenders(b)
                             ? c->instance.s
-                            : shadow_budget_name(o, b);
+                            : shadow_budget_name(o, b, &c->instance);
         line[i].of_others = h->part[i].of_others;
         line[i].pool = shadow_pool(s, h->org, &line[i], (struct proto_span){c->start_us, c->end_us});
     }

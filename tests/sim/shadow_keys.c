@@ -297,6 +297,7 @@ static void key_set(struct shadow *s, unsigned org, const struct shadow_sender *
         return;
     if (moves) {
         shadow_rules_move(s, o, k->team, c->team);
+        shadow_carry_to_team(s, org, PROTO_SCOPE_key, c->key, k->team, c->team);
         k->team = c->team;
         shadow_children_end(s, org, c->key);
     }

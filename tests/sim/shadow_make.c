@@ -585,6 +585,22 @@ static void make_tier(const struct shadow_org *o, struct proto_budget_put *v)
         v->given |= 1u << offsetof(struct proto_budget_put_nth, replaceable);
 }
 
+/* Makes v a default for the keys of the org or of a team. Level 20 must refuse it. */
+static void make_key_default(const struct shadow_org *o, struct proto_budget_put *v)
+{
+    v->scope = PROTO_SCOPE_key;
+    v->subject = 0;
+    v->selector = proto_str_of("*");
+    v->replaceable = one_in(30);
+    v->team = one_in(3) ? 0 : o->key[1 + rnd(5)].team;
+    if (!v->budget && !one_in(3)) { /* Spending carries over only between alike budgets. */
+        v->window = PROTO_WINDOW_monthly;
+        v->models.n = 0;
+    }
+    if (v->given != 0)
+        v->given |= 7; /* scope, subject and selector */
+}
+
 static void make_budget(unsigned org)
 {
     const struct shadow_org *o = &w.shadow.org[org];
@@ -661,6 +677,9 @@ static void make_budget(unsigned org)
     if (shadow_level(&w.shadow) >= 19 && !only_credit_binds(org) &&
         one_in(shadow_level(&w.shadow) >= 20 ? 2 : 8))
         make_tier(o, v);
+    if (shadow_level(&w.shadow) >= 20 && !only_credit_binds(org) && !v->invited &&
+        one_in(shadow_level(&w.shadow) >= 21 ? 4 : 30))
+        make_key_default(o, v);
     v->forecast_alert = later_field(6);
     if (v->given && later_field(6))
         v->given |= 1u << offsetof(struct proto_budget_put_nth, forecast_alert);
@@ -681,6 +700,10 @@ static void make_raise(unsigned org)
         .name = names != one_in(12) ? pick_name(customers + 1, 3) : proto_str_of(""),
         .amount = one_in(4) ? 0 : amount(),
         .reason = proto_str_of("")};
+    if (names && o->budget[budget].scope == PROTO_SCOPE_key && !one_in(8)) {
+        static const char *const keys[] = {"1", "2", "3", "4", "5"};
+        c.body.budget_raise.name = pick(keys, 5);
+    }
     send(&c);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's defaults, its budgets of members and for some models, and what a reserve's answer says is left.
- * Patterns are matched by the C library.
+ * The shadow's defaults, its budgets of members, of keys and for some models, and what a reserve's
+ * answer says is left. Patterns are matched by the C library.
  */
 #include "shadow.h"
 #include "shadow_added.h"
@@ -34,7 +34,19 @@ bool shadow_counts_model(const struct shadow *s, const struct shadow_budget *b,
 
 static bool is_default(const struct shadow_budget *b)
 {
-    return b->live && b->scope == PROTO_SCOPE_member && !b->subject;
+    return b->live && shadow_is_of_spenders(b) && !b->subject;
+}
+
+static uint32_t spenders(const struct shadow_org *o, const struct shadow_budget *b)
+{
+    return b->scope == PROTO_SCOPE_key ? o->keys : o->people.users;
+}
+
+static uint32_t team_of(const struct shadow_org *o, const struct shadow_budget *b, uint32_t spender)
+{
+    if (spender > spenders(o, b))
+        return 0;
+    return b->scope == PROTO_SCOPE_key ? o->key[spender].team : o->people.user[spender].team;
 }
 
 static bool are_alike(const struct shadow_budget *a, const struct shadow_budget *b)
@@ -54,7 +66,8 @@ static bool is_added(const struct shadow_budget *own, const struct shadow_budget
     const bool is_shorter = own->window != PROTO_WINDOW_absolute &&
                             (b->window == PROTO_WINDOW_absolute || own->window < b->window);
     const bool stays = own->stays_added >> b->window & 1;
-    return own->may_add && is_shorter && (stays || own->limit < b->limit);
+    return (own->may_add || own->scope == PROTO_SCOPE_key) && is_shorter &&
+           (stays || own->limit < b->limit);
 }
 
 static bool replaces(const struct shadow_budget *own, const struct shadow_budget *b)
@@ -75,7 +88,7 @@ static bool is_for(const struct shadow_org *o, const struct shadow_budget *b, ui
 {
     if (b->subject)
         return b->subject == user;
-    return !b->team || (user <= o->people.users && b->team == o->people.user[user].team);
+    return !b->team || b->team == team_of(o, b, user);
 }
 
 bool shadow_counts_member(const struct shadow_org *o, const struct shadow_budget *b, uint32_t user)
@@ -92,7 +105,7 @@ void shadow_keep_added(struct shadow_org *o, const struct shadow_budget *b,
     if (!is_default(b) && !b->replaceable)
         return;
     for (struct shadow_budget *own = o->budget + 1; own <= o->budget + o->budgets; own++) {
-        const bool refines = own->live && own->scope == b->scope &&
+        const bool refines = own->live && !own->freed && own->scope == b->scope &&
                              precedence(own) > precedence(b) && are_alike(own, b);
         if (refines && is_added(own, b) && own->limit >= edited->limit &&
             (!own->subject || shadow_counts_member(o, b, own->subject)))
@@ -138,6 +151,7 @@ static bool carry(struct shadow *s, unsigned org, uint32_t user, uint32_t from, 
     c->spent = shadow_spent(&old) - l.ahead;
     c->current = false;
     shadow_seen.team_default_carried += b[to].team != 0;
+    shadow_seen.key_spending_carried += b[to].scope == PROTO_SCOPE_key;
     return true;
 }
 
@@ -147,7 +161,7 @@ static void carry_defaults(struct shadow *s, unsigned org, uint32_t user, uint32
 {
     struct shadow_budget *b = s->org[org].budget;
     for (uint32_t i = 1; i <= s->org[org].budgets; i++) {
-        if (!is_default(&b[i]) || b[i].team != team)
+        if (!is_default(&b[i]) || b[i].scope != b[number].scope || b[i].team != team)
             continue;
         if (!to_it)
             (void)carry(s, org, user, number, i);
@@ -160,16 +174,36 @@ void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own)
 {
     const struct shadow_org *o = &s->org[org];
     const struct shadow_budget *b = &o->budget[own];
-    if (!b->live || b->scope != PROTO_SCOPE_member)
+    if (!b->live || !shadow_is_of_spenders(b))
         return;
-    for (uint32_t user = 1; b->team && to_own && user <= o->people.users; user++)
-        if (o->people.user[user].team == b->team)
-            carry_defaults(s, org, user, 0, own, true);
+    for (uint32_t spender = 1; b->team && to_own && spender <= spenders(o, b); spender++)
+        if (team_of(o, b, spender) == b->team &&
+            !(b->scope == PROTO_SCOPE_key && o->key[spender].revoked))
+            carry_defaults(s, org, spender, 0, own, true);
     if (!b->subject)
         return;
     carry_defaults(s, org, b->subject, 0, own, to_own);
-    if (b->subject <= o->people.users && o->people.user[b->subject].team)
-        carry_defaults(s, org, b->subject, o->people.user[b->subject].team, own, to_own);
+    if (team_of(o, b, b->subject))
+        carry_defaults(s, org, b->subject, team_of(o, b, b->subject), own, to_own);
+}
+
+bool shadow_has_carried(const struct shadow *s, const struct shadow_budget *was,
+                        const struct shadow_budget *b)
+{
+    return shadow_level(s) >= 21 && b->team && are_alike(was, b);
+}
+
+void shadow_carry_to_team(struct shadow *s, unsigned org, unsigned scope, uint32_t spender,
+                          uint32_t former, uint32_t team)
+{
+    const struct shadow_org *o = &s->org[org];
+    for (uint32_t i = 1; team && team != former && i <= o->budgets; i++) {
+        if (!is_default(&o->budget[i]) || o->budget[i].scope != scope || o->budget[i].team != team)
+            continue;
+        carry_defaults(s, org, spender, 0, i, true);
+        if (former)
+            carry_defaults(s, org, spender, former, i, true);
+    }
 }
 
 void shadow_change_team(struct shadow *s, unsigned org, uint32_t user, uint32_t team)
@@ -183,13 +217,7 @@ void shadow_change_team(struct shadow *s, unsigned org, uint32_t user, uint32_t 
         o->people.user[user].lead = false;
     if (team != former && shadow_level(s) >= 18)
         shadow_move_keys(s, org, user, team, false);
-    for (uint32_t i = 1; team && team != former && i <= o->budgets; i++) {
-        if (!is_default(&o->budget[i]) || o->budget[i].team != team)
-            continue;
-        carry_defaults(s, org, user, 0, i, true);
-        if (former)
-            carry_defaults(s, org, user, former, i, true);
-    }
+    shadow_carry_to_team(s, org, PROTO_SCOPE_member, user, former, team);
 }
 
 void shadow_left(const struct shadow_line *line, unsigned n, struct proto_reserved *r)

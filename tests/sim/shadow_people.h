@@ -279,7 +279,12 @@ uint32_t shadow_member_named(struct proto_str name);
  * spending is copied from the default budgets to `own`. Otherwise it is copied from `own` to the
  * default budgets. */
 void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own);
-/* The defaults of the new team go on with what the user has spent. */
+/* Returns whether an edit that keeps the subject and window of a team's default carries nothing. */
+bool shadow_has_carried(const struct shadow *s, const struct shadow_budget *was,
+                        const struct shadow_budget *b);
+/* The defaults of the new team go on with what the member or key has spent. */
+void shadow_carry_to_team(struct shadow *s, unsigned org, unsigned scope, uint32_t spender,
+                          uint32_t former, uint32_t team);
 void shadow_change_team(struct shadow *s, unsigned org, uint32_t user, uint32_t team);
 /* Moves all of the user's keys, or only the keys of sign-ins. */
 void shadow_move_keys(struct shadow *s, unsigned org, uint32_t user, uint32_t team, bool all);

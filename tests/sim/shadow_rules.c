@@ -140,7 +140,7 @@ static bool falls(const struct shadow *s, const struct shadow_org *o, const stru
     case PROTO_SCOPE_team:
         return o->key[key].team == b->subject;
     case PROTO_SCOPE_key:
-        return key == b->subject;
+        return shadow_wild(b) || key == b->subject;
     case PROTO_SCOPE_member:
         if (b->team && b->team != o->people.user[o->key[key].user].team)
             return false;
@@ -187,11 +187,14 @@ static bool is_passed_over(const struct shadow *s, const struct shadow_org *o,
     return false;
 }
 
-const char *shadow_budget_name(const struct shadow_org *o, const struct shadow_budget *b)
+const char *shadow_budget_name(const struct shadow_org *o, const struct shadow_budget *b,
+                               const struct shadow_name *instance)
 {
+    const uint32_t subject = shadow_subject(b, instance);
+    if (b->scope == PROTO_SCOPE_key)
+        return o->key[subject <= o->keys ? subject : 0].label.s;
     return b->scope == PROTO_SCOPE_member ? ""
            : b->scope == PROTO_SCOPE_team ? o->team[b->subject].s
-           : b->scope == PROTO_SCOPE_key  ? o->key[b->subject].label.s
                                           : b->selector.s;
 }
 
@@ -200,12 +203,13 @@ struct shadow_line shadow_line(struct shadow *s, unsigned org, uint32_t number,
 {
     const struct shadow_org *o = &s->org[org];
     const struct shadow_budget *b = &o->budget[number];
-    struct shadow_line l = {.number = number, .budget = b, .named = shadow_budget_name(o, b)};
-    if (shadow_wild(b) && b->scope == PROTO_SCOPE_member)
+    struct shadow_line l = {.number = number, .budget = b};
+    if (shadow_wild(b) && shadow_is_of_spenders(b))
         (void)snprintf(l.instance.s, sizeof l.instance.s, SHADOW_MEMBER "%u",
                        (unsigned)shadow_member_named(shadow_trim(s, name)));
     else if (shadow_wild(b))
         l.instance = shadow_name_of(shadow_trim(s, name));
+    l.named = shadow_budget_name(o, b, &l.instance);
     shadow_window(o, b->window, shadow_now(s), &l.start_us, &l.end_us);
     l.counter = shadow_counter_find(s, org, number, b->generation, &l.instance, l.start_us);
     if (shadow_wild(b) && b->scope == PROTO_SCOPE_model && !l.counter) {
@@ -228,8 +232,6 @@ bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
 {
     unsigned binding = 0;
     const struct shadow_org *o = &s->org[org];
-    char member[16];
-    (void)snprintf(member, sizeof member, "%u", (unsigned)o->key[key].user);
     *n = 0;
     for (uint32_t i = 1; i <= o->budgets; i++) {
         const struct shadow_budget *b = &o->budget[i];
@@ -240,13 +242,15 @@ bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
             continue;
         if (b->replaceable && is_passed_over(s, o, b, key, c, model))
             continue;
-        const bool replaced = shadow_is_replaced(s, o, b, o->key[key].user);
+        char spender[16];
+        (void)snprintf(spender, sizeof spender, "%u", (unsigned)shadow_spender(o, b, key));
+        const bool replaced = shadow_is_replaced(s, o, b, shadow_spender(o, b, key));
         if (!replaced && ++binding > SHADOW_BINDING)
             return false;
         struct shadow_line *l = &line[(*n)++];
-        *l = shadow_line(s, org, i, b->scope == PROTO_SCOPE_member ? proto_str_of(member) : name);
+        *l = shadow_line(s, org, i, shadow_is_of_spenders(b) ? proto_str_of(spender) : name);
         l->replaced = replaced;
-        if (shadow_wild(b) && b->scope != PROTO_SCOPE_member)
+        if (shadow_wild(b) && !shadow_is_of_spenders(b))
             l->named = l->instance.s;
     }
     return true;
@@ -313,6 +317,7 @@ static void refusal(const struct shadow_line *l, unsigned org, int64_t amount,
                     : (__int128)spent + unconfirmed + amount > limit_of(l)
                         ? PROTO_BUDGET_UNCONFIRMED
                         : PROTO_BUDGET_IN_FLIGHT;
+    shadow_seen.key_default_refuses += b->scope == PROTO_SCOPE_key && shadow_wild(b);
     *r = (struct proto_result){.code = (uint16_t)code, .shape = PROTO_SHAPE_refused};
     r->body.refused = (struct proto_refused){.org = shadow_org_id(org),
                                              .budget = l->number,

@@ -217,6 +217,7 @@ void shadow_move_keys(struct shadow *s, unsigned org, uint32_t user, uint32_t te
         if (!all && !o->key[i].of_sign_in)
             continue;
         shadow_rules_move(s, o, o->key[i].team, team);
+        shadow_carry_to_team(s, org, PROTO_SCOPE_key, i, o->key[i].team, team);
         o->key[i].team = team;
         shadow_children_end(s, org, i);
     }

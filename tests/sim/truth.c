@@ -174,8 +174,8 @@ static void check_admission(struct sim_world *w, uint64_t index, const struct pr
         const struct shadow_counter *c = h->line[i];
         const struct shadow_org *o = &shadow.org[h->org];
         const struct shadow_budget *b = &o->budget[c->budget];
-        if (shadow_is_replaced(&shadow, o, b, o->key[h->key].user))
-            continue; /* The default only counts, and the member's own budget binds. */
+        if (shadow_is_replaced(&shadow, o, b, shadow_spender(o, b, h->key)))
+            continue; /* The default only counts, and a narrower budget binds. */
         if (b->live && b->generation == c->generation && b->mode == PROTO_MODE_hard_block &&
             c->spent + c->held > b->limit + c->raised)
             sim_fail(w, "LIMIT at entry %" PRIu64 ": budget %u admits %" PRId64 " of %" PRId64,

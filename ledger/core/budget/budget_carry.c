@@ -66,9 +66,12 @@ static void carry_whole_team(struct core_machine *m, struct core_command *x, str
     if (!may_carry_any(m, x, of_org, b) || (b->scope == PROTO_SCOPE_key && team->keys == 0))
         return;
     const uint32_t last = core_spender_last(m, &x->org_id, b->scope);
-    for (uint32_t spender = 1; spender <= last; spender++)
-        if (core_spender_get(m, &x->org_id, b->scope, spender).team == b->team)
-            carry_each(m, x, spender, of_org, b, true);
+    for (uint32_t number = 1; number <= last; number++) {
+        const struct core_spender spender = core_spender_get(m, &x->org_id, b->scope, number);
+        const bool is_revoked = b->scope == PROTO_SCOPE_key && !spender.is_live;
+        if (spender.team == b->team && !is_revoked)
+            carry_each(m, x, number, of_org, b, true);
+    }
 }
 
 void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
