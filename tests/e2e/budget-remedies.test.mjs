@@ -116,6 +116,7 @@ test('a new budget shows the spending so far in each scope and window', async ()
         [{ 'Applies to': 'Team', 'Which team': 'search' }, 'this week: $0.00'],
         [{ 'Applies to': 'One member', 'Which member': ann.email, Resets: 'Every day' }, 'today: $0.12'],
         [{ 'Applies to': 'Each member' }, `today: $0.12 by ${ann.email}`],
+        [{ 'Applies to': 'Each key' }, 'today: $0.18 by chat'],
         [{ 'Applies to': 'Customer', Resets: 'Never' }, 'in total: $0.12 by globex'],
         [{ 'Which one': 'initech' }, 'in total: $0.06'],
         [{ 'Applies to': 'Model', 'Which one': 'flat' }, 'in total: $0.31'],

@@ -133,7 +133,7 @@ test('F90_a_teams_default_replaces_the_orgs_also_for_those_who_join_later', asyn
     assert.deepEqual([await codeOf(org, bo, 2), await codeOf(org, bo, 1)], ['OK', 'BUDGET_EXCEEDED']);
     await org.budget('member', 'ann@example.com', '6');
     assert.deepEqual([await codeOf(org, ann, 2), await codeOf(org, ann, 1)], ['BUDGET_EXCEEDED', 'OK']);
-    await assert.rejects(org.budget('org', null, '9', '--team', 'lab'), /only for the scope member/);
+    await assert.rejects(org.budget('org', null, '9', '--team', 'lab'), /--team needs the subject \*/);
 });
 
 test('F90_only_an_admin_of_the_org_changes_a_teams_default', async () => {

@@ -75,8 +75,8 @@ test('F115_budget_put_warns_of_a_budget_for_each_name_that_still_binds', async (
     assert.match((await put('watched', '5', '--mode', 'alert_only')).notice, /only alerts does not replace it/);
     assert.match((await put('picky', '5', '--models', 'flat')).notice, /only a budget for the same models can replace it/);
     assert.deepEqual([await served(org, keys.chat, 'watched'), await served(org, keys.chat, 'picky')], [1, 1]);
-    await assert.rejects(put('ann', '1', '--default', 'yes'), /--default is only for the scope customer/);
-    await assert.rejects(put('ann', '1', '--team', 'chat'), /--team is only for the scope member, customer/);
+    await assert.rejects(put('ann', '1', '--default', 'yes'), /--default needs the subject \*/);
+    await assert.rejects(put('ann', '1', '--team', 'chat'), /--team needs the subject \*/);
 });
 
 test('F115_count_spent_adds_only_the_calls_that_a_default_counts', async () => {
@@ -109,7 +109,7 @@ test('F115_an_org_file_has_defaults_and_a_teams_budget_for_each_name', async () 
         assert.deepEqual((await org.ctl('export')).budgets, budgets);
     }
     assert.deepEqual([await served(org, keys.chat, 'vip'), await served(org, keys.chat, 'ann')], [20, 3]);
-    await assert.rejects(apply([{ ...others[2], default: true }]), /default is only for the scope customer/);
+    await assert.rejects(apply([{ ...others[2], default: true }]), /default needs the subject \*/);
 });
 
 test('F115_apply_counts_no_spending_of_a_team_in_the_default_that_its_budget_replaces', async () => {

@@ -79,10 +79,10 @@ export function forecastNote(budget) {
         runsOut && `, ${limit === null ? 'slower' : 'runs out'} ${onDay(runsOut)}`);
 }
 
-/** The lines below a budget for each member or name. @param {Budget} budget */
+/** The lines below a budget for each key, member or name. @param {Budget} budget */
 export function subjectsNote(budget) {
-    const { fullest_name: name, fullest_email: email, fullest_member: member, refusing_count: refused } = budget;
-    const whom = name ?? email ?? (member ? `member ${member}` : 'new names');
+    const { fullest_name: name, fullest_email: email, fullest_member: member, fullest_key: key, refusing_count: refused } = budget;
+    const whom = name ?? email ?? (member || key ? `${budget.scope} ${member ?? key}` : 'new names');
     return [
         budget.fullest_limit && h('div.note', `Closest to the limit: ${whom}, `, money(budget.fullest_spent_nanos), ' of ', money(budget.fullest_limit_nanos)),
         refused && h('div.note.caution', `${budget.refusing_more ? 'At least ' : ''}${count(refused)} refused`),
@@ -91,7 +91,7 @@ export function subjectsNote(budget) {
 
 /** The other budget that leaves a member less. @param {Pick<Budget, 'binding_scope'>} counter */
 export const bindingName = ({ binding_scope: scope }) =>
-    ({ team: 'The team’s budget', org: 'The organisation’s budget' })[scope ?? ''] ?? 'Another personal budget';
+    ({ team: 'The team’s budget', org: 'The organisation’s budget', key: 'Another budget of the key' })[scope ?? ''] ?? 'Another personal budget';
 
 /** The line below a member's counter if another budget leaves less. @param {Row<'budget/members'>} counter */
 export function bindingNote(counter) {
@@ -125,6 +125,6 @@ export async function namesAtRisk(budgets) {
     const page = await get('budget/list', { at_risk: 'yes' });
     return page.budgets.filter(({ selector }) => selector === '*').map((row) => {
         const name = row.shared ? '(new names)' : row.email ?? '(erased)';
-        return row.name === '*' ? { ...row, name } : row;
+        return row.name === '*' && !row.key ? { ...row, name } : row;
     });
 }

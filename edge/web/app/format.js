@@ -49,15 +49,15 @@ export const THIS = { monthly: 'this month', weekly: 'this week', daily: 'today'
 export const PER = { monthly: 'a month', weekly: 'a week', daily: 'a day', hourly: 'an hour', absolute: 'in total' };
 
 /** Whom a budget, limit or guardrail is for: "Team Research", "Each customer". */
-export function whose({ scope, name, email, selector = '', team_name: team = '' }) {
+export function whose({ scope, name, email, key = 0, selector = '', team_name: team = '' }) {
     if (scope === 'org') {
         return SCOPES.org;
     }
     const ofTeam = team ? ` of ${team}` : '';
-    if (name === '*') {
+    if (name === '*' && !key) {
         return `Each ${SCOPES[scope].toLowerCase()}${ofTeam}`;
     }
-    return `${SCOPES[scope]} ${email || name}${selector === '*' && scope !== 'member' ? ofTeam : ''}`;
+    return `${SCOPES[scope]} ${email || name || (key ? `#${key}` : name)}${selector === '*' && scope !== 'member' ? ofTeam : ''}`;
 }
 
 /** A name for a command line, if no shell can misread it; else the number or id. */

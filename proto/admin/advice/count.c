@@ -469,6 +469,8 @@ static bool begin(struct admin_advice *a)
         return true;
     if (b->scope == 0)
         return tell_failure(a, "the budget could not be read");
+    if (b->selector.n > 0 && advice_counter_dimension(b->scope) == 0)
+        return tell_failure(a, "the usage store does not have this scope");
     if (count->wish == ADMIN_COUNT_IF_USUAL) {
         if (b->key_revoked || (!begins_anew(a) && !may_be_redefined(a)))
             return true;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Budgets for each member or name: the form's fields for the team and for a default.
+// Budgets for each key, member or name: the form's fields for the team and for a default.
 import { list } from '../api.js';
 import { NAMED, SCOPES, WITH_RECORD_DEFAULTS } from '../scopes.js';
 import { h } from '../ui/dom.js';
@@ -25,14 +25,14 @@ const forEachOf = (subjectOf, scopes, field) => onlyIf((/** @type {object} */ va
 export async function teamFields(subjectOf) {
     const teams = teamChoices(await list('team'));
     const field = (/** @type {string} */ label) => choiceField('team', label, [['', 'The whole organisation'], ...teams]);
-    return teams.length > 0 && [forEachOf(subjectOf, ['member'], field('Members of')), forEachOf(subjectOf, NAMED, field('For the keys of'))];
+    return teams.length > 0 && [forEachOf(subjectOf, ['member'], field('Members of')), forEachOf(subjectOf, ['key', ...NAMED], field('For the keys of'))];
 }
 
 /** @param {SubjectOf} subjectOf @param {boolean} [isDefault] */
 export const defaultFields = (subjectOf, isDefault) => NAMED.map((scope) =>
     forEachOf(subjectOf, [scope], checkField('default', `Default: the ${noun(scope)}’s own budget replaces this one`, isDefault)));
 
-/** The note in the list of budgets. A budget for each member is always a default. @param {Budget} budget */
+/** The note in the list of budgets. A budget for each key or member is always a default. @param {Budget} budget */
 export function defaultNote({ scope, selector, team, default: isDefault }) {
     if (selector !== '*' || !(isDefault || WITH_RECORD_DEFAULTS.includes(scope ?? ''))) {
         return null;

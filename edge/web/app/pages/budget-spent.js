@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a budget's form shows below the limit: the spending so far in the window, and whether the budget will count it.
 // Both come from dry runs.
-import { get } from '../api.js';
-import { THIS, money, percent } from '../format.js';
+import { get, numbered } from '../api.js';
+import { THIS, keyName, money, percent } from '../format.js';
 import { nanosOf } from '../raise-amount.js';
 import { h } from '../ui/dom.js';
 import { checkField, follower } from '../ui/form.js';
@@ -12,7 +12,7 @@ import { dryRun } from '../ui/preview.js';
 /**
  * @typedef {import('../ui/preview.js').Preview & { counted?: boolean }} Counted the answer to a dry run
  * @typedef {{ window: keyof typeof THIS, limit?: string }} Values of the form
- * @typedef {{ name?: string, nanos: number }} Spender only the highest one under a budget for each member or name has a name
+ * @typedef {{ name?: string, nanos: number }} Spender only the highest one under a budget for each key, member or name has a name
  * @typedef {{ spender: Spender, counts: boolean }} Spent `counts` tells whether the budget counts the spending unless told otherwise
  */
 
@@ -33,8 +33,11 @@ const preview = (request) => dryRun('budget/put', request);
 /** @param {Counted} answer @returns {Promise<Spender>} */
 async function spenderIn({ effects = [] }) {
     const count = /** @type {{ subject?: object, after?: string } | undefined} */ (effects.find(({ kind }) => kind === 'count'));
-    const { name, member } = /** @type {{ name?: string, member?: number }} */ (count?.subject ?? {});
+    const { name, member, key } = /** @type {{ name?: string, member?: number, key?: number }} */ (count?.subject ?? {});
     const nanos = typedNanos(String(count?.after ?? 0));
+    if (key) {
+        return { name: (await numbered('key', [key])).map(keyName)[0], nanos };
+    }
     return { name: member ? (await get('member/show', { member: `#${member}` })).email ?? undefined : name, nanos };
 }
 

@@ -5,7 +5,7 @@ import { bindingNote, forecastNote, hasStopped, isAtRisk, isRefusing, namesAtRis
 import { PER, THIS, dollars, minute, money, percent, plural, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { raiseAmount } from '../raise-amount.js';
-import { SCOPES } from '../scopes.js';
+import { SCOPES, WITH_RECORD_DEFAULTS } from '../scopes.js';
 import { seesAll, withoutRanking } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberField, onlyIf, reasonField, report, sideBySide, textField } from '../ui/form.js';
@@ -25,7 +25,7 @@ export const MODES = {
 };
 const NAMES_SHOWN = 5;
 
-const isForEach = (budget) => budget.name === '*';
+const isForEach = (budget) => budget.name === '*' && !budget.key;
 export const limitOf = (budget) => (budget.limit === null ? Infinity : budget.limit_nanos + budget.raised_nanos);
 const takenOf = (budget) => budget.spent_nanos + budget.held_nanos + (budget.set_aside_nanos ?? 0) + (budget.written_off_nanos ?? 0);
 const shareOf = (budget) => (limitOf(budget) === 0 ? 1 : takenOf(budget) / limitOf(budget));
@@ -97,7 +97,7 @@ const rareFields = (budget) => [
     textField('alert_at', 'Alert at (% of the limit)', {
         value: budget.alert_at && (budget.alert_at.join(', ') || 'none'), required: Boolean(budget.alert_at),
         pattern: '\\s*([Nn]one|NONE|\\d+\\s*%?([\\s,;]+\\d+\\s*%?)*,?)\\s*', title: 'Such as 50, 80, 100, or none',
-        hint: `Comma-separated numbers, or “none”.${budget.alert_at ? '' : ' Default: 50, 80, 100, or only 100 for a per-member or per-name budget.'}`,
+        hint: `Comma-separated numbers, or “none”.${budget.alert_at ? '' : ' Default: 50, 80, 100, or only 100 for a budget for each key, member or name.'}`,
     }),
     checkField('forecast_alert', 'Also alert when the forecast exceeds the limit', budget.forecast_alert),
     textField('label', 'Name', { value: budget.label, hint: 'Optional. Shown in alerts and refusals.' }),
@@ -166,7 +166,7 @@ const withoutEmpty = (values) => Object.fromEntries(Object.entries(values).filte
 export async function addBudget(whom, like = {}) {
     const wantedOf = (values) => (whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values));
     const [subject, team, templates] = await Promise.all([
-        !whom && subjectFields(Object.keys(SCOPES)), teamFields(wantedOf), !whom && budgetTemplates().then(templatesField)]);
+        !whom && subjectFields(Object.keys(SCOPES), WITH_RECORD_DEFAULTS), teamFields(wantedOf), !whom && budgetTemplates().then(templatesField)]);
     const second = secondName('budget');
     const spent = spentSoFar((values) => {
         const wanted = requestOf(wantedOf(values));
@@ -224,10 +224,22 @@ const respell = (budget, name) => ask({
 
 const isForMembers = (budget) => budget.scope === 'member' && budget.selector === '*';
 
-/** A member's counter has the member's number as its name. */
+/** The field that asks whose counter is raised. */
+function whoseField({ scope }) {
+    if (scope === 'member') {
+        return memberField('email', 'Member');
+    }
+    if (scope === 'key') {
+        return textField('name', 'Key', { required: true, hint: 'Its name, or its visible part.' });
+    }
+    return nameField('name', SCOPES[scope], scope, { required: true });
+}
+
+/** The counter of a member or key has its number as the name. */
 async function sendRaise(budget, { email, limit, ...values }, save) {
     const member = isForMembers(budget) && (budget.member || (await get('member/show', { member: email })).member);
-    const name = budget.selector === '*' && !isForEach(budget) ? budget.name : undefined;
+    const counter = budget.key ? `#${budget.key}` : budget.name;
+    const name = budget.selector === '*' && !isForEach(budget) ? counter : undefined;
     const raise = { name, ...values, budget: budget.budget, ...(member && { name: String(member) }) };
     // The usual limit may have changed since the form opened.
     const current = await get('budget/show', { budget: `#${raise.budget}`, name: raise.name });
@@ -254,7 +266,7 @@ export function raiseBudget(budget, note) {
             : 'This budget never resets, so the raise stays until you undo it.',
         fields: [
             !isForEach(budget) && h('div', amounts(budget), bindingNote(budget), note),
-            isForEach(budget) && (isForMembers(budget) ? memberField('email', 'Member') : nameField('name', SCOPES[budget.scope], budget.scope, { required: true })),
+            isForEach(budget) && whoseField(budget),
             moneyField('limit', `New limit ${THIS[budget.window]}`, { required: true, hint: raiseHint(budget) }),
             reasonField(),
         ],
@@ -294,7 +306,7 @@ function status(budget) {
 }
 
 /** Under a budget for each name. */
-const nameAtRisk = (counter) => h('div.note.warning', `${counter.name}: `,
+const nameAtRisk = (counter) => h('div.note.warning', `${counter.name || `#${counter.key}`}: `,
     counter.runs_out ? ['on pace for ', money(counter.forecast_nanos), `, runs out ${onDay(counter.runs_out)}`] : stateOf(counter).text);
 
 export async function budgetsPage({ org, me, mayChange }) {

@@ -107,7 +107,8 @@ export function ceilingCell(key, budgets, hasEnded) {
     const own = budgetOf(budgets, 'key', key.key);
     const ceiling = !hasEnded && ceilingOf(key, budgets);
     if (!ceiling && !own) {
-        return muted('None');
+        const isUnread = (/** @type {Budget} */ budget) => isKeyDefault(budget) && !budget.of_key && (!budget.team || budget.team === key.team);
+        return muted(key.key && !hasEnded && budgets.some(isUnread) ? 'Default' : 'None');
     }
     return [ceiling && ceiling !== own && leftOf(ceiling), own && [h('div.note', nameOf(own)), meter(own)]];
 }

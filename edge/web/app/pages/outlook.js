@@ -85,7 +85,7 @@ const raiseButton = (budget) => rowActions(titleOf(budget), { Raise: () => (budg
  */
 function refusedText(refusing, isPart) {
     const parts = Object.entries(SCOPES).flatMap(([scope, title]) => {
-        const { size } = new Set(refusing.filter((one) => one.scope === scope).map((one) => one.member || one.subject || one.name));
+        const { size } = new Set(refusing.filter((one) => one.scope === scope).map((one) => one.member || one.key || one.subject || one.name));
         if (size === 0) {
             return [];
         }

@@ -13,11 +13,15 @@ import { budgetName, raiseBudget, raiseFor } from './budgets.js';
  */
 
 /** The counter that counts this call. null if the budget no longer applies to it. @param {Budget} budget @param {Call} call */
-async function counterOf(budget, { refusal: { name }, member, email }) {
+async function counterOf(budget, { refusal: { name, subject }, member, email }) {
     const show = (/** @type {object} */ whose) => get('budget/show', { budget: `#${budget.budget}`, ...whose }).catch(asUnknown);
     if (budget.scope === 'member') {
         const counter = member && await show({ member });
         return counter ? { ...counter, member, email } : null;
+    }
+    if (budget.scope === 'key' && budget.selector === '*') {
+        const counter = await show({ name: `#${subject}` });
+        return counter?.state ? counter : null;
     }
     if (budget.selector !== '*' || !name) {
         return budget;

@@ -13,12 +13,13 @@ import { secondName } from '../ui/names.js';
 import { addButton, badge, card, empty, heading, named, rowActions, table } from '../ui/parts.js';
 import { teamChoices } from '../ui/subject.js';
 import { addBudget, budgetOf, editBudget, meter } from './budgets.js';
-import { ceilingCell, withMemberCounters } from './key-ceiling.js';
+import { ceilingCell, countersOfKeys, isKeyDefault, withMemberCounters } from './key-ceiling.js';
 import { hasManyKeys } from './key-search.js';
 import { setBudgetOf } from './member-budgets.js';
 import { linesBelowTeams } from './team-lines.js';
 
 const LINES_OF_TEAM = 5;
+const COUNTED_KEYS_MAX = 50; // A key's counter in a default costs a request.
 const LINES_AT_FIRST = 100;
 const PEOPLE_NAMED = 5;
 
@@ -129,7 +130,12 @@ export async function teamsPage({ org, me, can, mayChange }) {
     const [teams, rows, budgets, gaps] = await Promise.all([
         getAll('team/list'), usage(period, { by: hasManyKeys(org) ? 'team,member' : 'key,member' }),
         list('budget').then(withMemberCounters), gapBanner(period)]);
-    const lines = tree(org, me, teams, await linesBelowTeams(org, period, rows));
+    const below = await linesBelowTeams(org, period, rows);
+    if (budgets.some(isKeyDefault)) {
+        const keys = below.filter((line) => line.scope === 'key' && !line.isFixed).sort((a, b) => b.spent_nanos - a.spent_nanos);
+        budgets.push(...(await countersOfKeys(keys.slice(0, COUNTED_KEYS_MAX).map((line) => line.record))).filter(isKeyDefault));
+    }
+    const lines = tree(org, me, teams, below);
     const spent = totalOf(rows).spent_nanos;
     const whoSpent = bySight(me, { all: 'each team spent', team: 'your team spent', own: 'you spent in your team' });
     return [
