@@ -49,8 +49,9 @@ const struct core_budget_index *core_spender_budgets(struct core_machine *m,
     return core_get(m, &k);
 }
 
-const struct core_budget_index *
-core_team_defaults(struct core_machine *m, const struct proto_uuid *org, uint8_t scope, uint32_t team)
+const struct core_budget_index *core_team_defaults(struct core_machine *m,
+                                                   const struct proto_uuid *org, uint8_t scope,
+                                                   uint32_t team)
 {
     struct core_key k;
     if (team == 0 || m->group.level < PROTO_LEVEL_TEAM_DEFAULTS)

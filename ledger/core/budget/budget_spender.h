@@ -63,8 +63,9 @@ const struct core_budget_index *core_spender_budgets(struct core_machine *m,
                                                      const struct proto_uuid *org, uint8_t scope,
                                                      uint32_t spender);
 /* Returns the list of a team's defaults, or NULL if there are none. */
-const struct core_budget_index *
-core_team_defaults(struct core_machine *m, const struct proto_uuid *org, uint8_t scope, uint32_t team);
+const struct core_budget_index *core_team_defaults(struct core_machine *m,
+                                                   const struct proto_uuid *org, uint8_t scope,
+                                                   uint32_t team);
 /* Returns the spender's own budget or team's default that replaces this default, or 0. */
 uint32_t core_budget_replacing_for_spender(struct core_machine *m, const struct proto_uuid *org,
                                            const struct core_budget *by_default, uint32_t spender);
