@@ -15,7 +15,9 @@
 #include "edge/handover/identity.h"
 #include "edge/handover/incumbent.h"
 #include "edge/handover/profile_file.h"
+#include "edge/handover/signers.h"
 #include "edge/handover/successor.h"
+#include "edge/handover/unit_stop.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/refusals.h"
 #include "edge/probe/authorities.h"
@@ -58,6 +60,7 @@
 enum { CONNECTIONS_FEW = 1000 }; /* fewer for the whole edge are worth a warning */
 
 struct edge {
+    char **argv;
     struct edge_config *config;
     struct edge_reload reload; /* has the certificates and the newest generation */
     struct edge_worker *workers[EDGE_WORKERS_MAX];
@@ -122,6 +125,11 @@ static int check_port(const struct edge_config *config, char error[BASE_CONF_ERR
     return rc;
 }
 
+static void stop_reloads(void *reload)
+{
+    edge_reload_stop(reload);
+}
+
 static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
 {
     const struct edge_config *config = edge->config;
@@ -151,6 +159,7 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
         if (rc < 0)
             return rc;
         edge_worker_know_all(edge->workers[i], edge->metrics, n);
+        edge_worker_on_close(edge->workers[i], stop_reloads, reload);
         if (config->has_providers_key)
             edge_worker_share(edge->workers[i], &reload->loader.inbox, i == 0);
         port = edge_worker_port(edge->workers[i]); /* the same for all */
@@ -278,14 +287,14 @@ static void say_ready(const struct edge *edge)
 
 static void end_service(struct edge *edge, void (*end_worker)(struct edge_worker *w))
 {
-    edge_reload_stop(&edge->reload);
+    edge_reload_drain(&edge->reload);
     for (unsigned i = 0; i < edge->n_workers; i++)
         end_worker(edge->workers[i]);
     if (edge->courier != NULL)
         courier_stop(edge->courier);
 }
 
-/* systemd sends an old process a second SIGTERM as soon as the main process has ended. */
+/* systemd may send an old process a second SIGTERM as soon as the main process has ended. */
 static void drain_all(struct edge *edge, int number)
 {
     pthread_mutex_lock(&edge->ending);
@@ -309,6 +318,13 @@ static void on_retire(void *arg)
     metrics_port_free(edge->port);
     edge->port = NULL;
     edge_profile_file_sync(edge->profiles); /* The successor reads the file next. */
+    edge_reload_catch_up(&edge->reload);
+}
+
+static struct edge_generation *newest_generation(void *arg)
+{
+    struct edge *edge = arg;
+    return edge_reload_newest(&edge->reload);
 }
 
 static int offer_hand_over(struct edge *edge)
@@ -319,6 +335,7 @@ static int offer_hand_over(struct edge *edge)
     in->workers = edge->metrics;
     in->n_workers = edge->n_workers;
     in->reloads = &edge->reload.counts;
+    in->newest = newest_generation;
     in->on_retire = on_retire;
     in->on_ended = recover_journals;
     in->arg = edge;
@@ -343,11 +360,27 @@ static void activate_workers(struct edge *edge)
             (void)usleep(LOOK_US);
 }
 
+/* `ps` reads the arguments from this memory, and would show a serving edge as a stuck check. */
+static void erase_check_option(char **argv)
+{
+    for (char **word = argv; *word != NULL; word++)
+        if (strcmp(*word, "--check") == 0)
+            memset(*word, 0, strlen(*word));
+}
+
+static bool inherit_signers(struct edge *edge)
+{
+    if (edge->successor == NULL || edge->successor->signers < 0)
+        return true;
+    return handover_signers_read(edge->successor->signers, &edge->config->targets);
+}
+
 static bool take_over(struct edge *edge, char error[BASE_CONF_ERROR])
 {
     if (!handover_await_workers(edge->successor, edge->metrics, edge->n_workers, error) ||
         !handover_commit(edge->successor, error))
         return false;
+    erase_check_option(edge->argv);
     activate_workers(edge);
     return true;
 }
@@ -455,6 +488,8 @@ static const char *start(struct edge *edge, const char *path, char error[BASE_CO
 {
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
         return "libcurl cannot be initialised";
+    if (!inherit_signers(edge))
+        return "no memory";
     edge_reload_init(&edge->reload);
     edge->reload.config = edge->config;
     if (open_workers(edge, error) < 0 || share_spare_listeners(edge) < 0 ||
@@ -732,6 +767,9 @@ int main(int argc, char **argv)
     static struct edge edge = {.ending = PTHREAD_MUTEX_INITIALIZER};
     struct args args;
     (void)prctl(PR_SET_DUMPABLE, 0); /* provider keys are in memory: no core dump, no ptrace */
+    if (handover_stop_is_requested())
+        return handover_stop_unit();
+    edge.argv = argv;
     tune_allocator();
     int status = args_read(&args, &program, argc, argv);
     return status == ARGS_RUN ? args.command->run(&edge, &args) : status;

@@ -11,8 +11,10 @@
 #include <errno.h>
 #include <stdio.h>
 #include <time.h>
+#include <unistd.h>
 
 enum { CLOSE_WAIT_S = 2 }; /* at the end, for a reload that still reads */
+enum { CATCH_UP_MS = 2000, CATCH_UP_LOOK_MS = 2 };
 enum { TOKENS_WAIT_MS = 20000, SHARED_TOKENS_WAIT_MS = 2000, LOOK_MS = 100 };
 enum { FIRST_TOKENS_WAIT_MS = 2000 }; /* before the edge listens; later, /readyz waits */
 
@@ -78,15 +80,17 @@ static int merge_shared(struct edge_reload *r, const struct edge_config *fresh,
     return -EINVAL;
 }
 
-/* Only this thread replaces r->generation, so it reads it without the mutex. */
+/* Only this thread replaces r->generation, so it reads it without the mutex. An edge that drains
+ * keeps its certificates, because the new ones may be meant for another cluster. */
 static int read_and_publish(struct edge_reload *r, char error[BASE_CONF_ERROR])
 {
+    const bool with_certificates = !r->draining;
     struct edge_config *config = NULL;
     struct edge_certificates certificates = {0};
     struct edge_merged *merged = NULL;
     struct edge_generation *g = NULL;
     int rc = edge_config_load(&config, r->path, error);
-    if (rc == 0)
+    if (rc == 0 && with_certificates)
         rc = edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_RELOAD,
                                     r->generation->config, error);
     if (rc == 0)
@@ -101,7 +105,7 @@ static int read_and_publish(struct edge_reload *r, char error[BASE_CONF_ERROR])
     }
     if (rc == 0) {
         pthread_mutex_lock(&r->mutex);
-        rc = publish(r, g, &certificates);
+        rc = publish(r, g, with_certificates ? &certificates : NULL);
         pthread_mutex_unlock(&r->mutex);
     }
     edge_certificates_close(&certificates);
@@ -122,8 +126,8 @@ static void reload_courier(struct edge_reload *r, const struct edge_config *fres
         base_log(BASE_LOG_ERROR, "reload_failed", BASE_S("cause", "no memory for [courier]"), NULL);
         return;
     }
-    pthread_mutex_lock(&r->mutex); /* The courier is freed only after `stopped` is set. */
-    if (r->stopped)
+    pthread_mutex_lock(&r->mutex); /* The courier is freed only after `draining` is set. */
+    if (r->draining)
         courier_config_free(copy);
     else
         courier_reload(r->courier, copy);
@@ -210,13 +214,20 @@ static bool wait_to_be_asked(struct edge_reload *r)
     (void)clock_gettime(CLOCK_MONOTONIC, &until);
     until.tv_sec++;
     pthread_mutex_lock(&r->mutex);
-    if (!r->asked && !r->polled && !r->stopped)
+    if (!r->asked && !r->polled && !r->must_catch_up && !r->stopped)
         (void)pthread_cond_clockwait(&r->wake, &r->mutex, CLOCK_MONOTONIC, &until);
-    const bool asked = r->asked && !r->stopped;
+    const bool asked = r->asked && !r->draining;
     r->asked = false;
     r->polled = false;
     pthread_mutex_unlock(&r->mutex);
     return asked;
+}
+
+static void catch_up(struct edge_reload *r)
+{
+    char error[BASE_CONF_ERROR];
+    (void)read_and_publish(r, error);
+    r->must_catch_up = false;
 }
 
 static void *run(void *arg)
@@ -225,7 +236,9 @@ static void *run(void *arg)
     while (!r->stopped) {
         if (wait_to_be_asked(r))
             reload(r);
-        else
+        else if (r->must_catch_up)
+            catch_up(r);
+        else if (!r->draining)
             edge_tokens_renew(r->config->tokens, r->generation->config->tokens);
         if (r->config->has_providers_key && !r->stopped)
             edge_loader_update(&r->loader, &r->generation->config->targets, use_shared, r);
@@ -258,6 +271,24 @@ struct edge_generation *edge_reload_newest(struct edge_reload *r)
     struct edge_generation *g = edge_generation_take(r->generation);
     pthread_mutex_unlock(&r->mutex);
     return g;
+}
+
+void edge_reload_drain(struct edge_reload *r)
+{
+    pthread_mutex_lock(&r->mutex);
+    r->draining = true;
+    pthread_mutex_unlock(&r->mutex);
+}
+
+void edge_reload_catch_up(struct edge_reload *r)
+{
+    pthread_mutex_lock(&r->mutex);
+    r->must_catch_up = true;
+    pthread_cond_signal(&r->wake);
+    pthread_mutex_unlock(&r->mutex);
+    for (unsigned ms = 0; ms < CATCH_UP_MS && r->must_catch_up && !r->stopped;
+         ms += CATCH_UP_LOOK_MS)
+        (void)usleep(CATCH_UP_LOOK_MS * 1000);
 }
 
 void edge_reload_stop(struct edge_reload *r)

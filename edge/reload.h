@@ -16,6 +16,9 @@
  * The same thread loads each new version of the shared providers (edge/shared/loader.h). That makes
  * a generation with the configuration of the last good reload, and reads no file.
  *
+ * An edge that drains can still get calls on its open connections. So it ignores SIGHUP, but goes on
+ * loading the shared providers until its workers close.
+ *
  * All other settings keep their values from startup; if one has changed, a warning names it. Every
  * second, the reload thread also rereads the tokens with which the background services authenticate
  * to the ledger (edge/service/token.h).
@@ -55,7 +58,8 @@ struct edge_reload {
     pthread_t thread;
     pthread_mutex_t mutex;
     pthread_cond_t wake;
-    _Atomic bool asked, polled, stopped;
+    _Atomic bool asked, polled, draining, stopped;
+    _Atomic bool must_catch_up; /* The thread has yet to do the work of edge_reload_catch_up. */
 };
 
 void edge_reload_init(struct edge_reload *r);
@@ -70,8 +74,14 @@ void edge_reload_ask(struct edge_reload *r);
 /* Returns a reference to the newest generation, which the caller must release. Any thread may
  * call this. */
 struct edge_generation *edge_reload_newest(struct edge_reload *r);
-/* Prevents any further reload from taking effect. Call it, from any thread, before the workers
- * are drained. */
+/* From now on, edge_reload_ask has no effect. Call it, from any thread, before the workers are
+ * drained. */
+void edge_reload_drain(struct edge_reload *r);
+/* After a hand-over: takes the providers and routes from the files that the successor has read, and
+ * waits briefly for that. It logs nothing, because this program may be too old for those files. */
+void edge_reload_catch_up(struct edge_reload *r);
+/* Prevents any further generation from taking effect. Call it, from any thread, before the first
+ * worker closes. */
 void edge_reload_stop(struct edge_reload *r);
 /* Joins the thread and frees everything. Call it after edge_reload_stop, when the certificates are
  * no longer in use. Returns false if the thread is stuck, for example while reading a file on a

@@ -88,6 +88,8 @@ struct edge_worker {
     struct edge_admin admin;
     struct edge_admin litellm; /* for LiteLLM's routes on the port for calls */
     struct edge_service *services; /* This list has the services that run on this worker. */
+    void (*on_close)(void *arg);   /* It may be NULL. */
+    void *close_arg;
     uv_async_t stop;
     uv_timer_t tick;
     atomic_uint stops; /* calls of edge_worker_drain */
@@ -114,6 +116,8 @@ static void take_offer(struct edge_worker *w)
     struct edge_view *view = atomic_exchange(&w->offered, NULL);
     view->older = w->ctx.view;
     w->ctx.view = view;
+    if (w->phase > PHASE_NOTICE) /* The services are ending. */
+        return;
     for (struct edge_service *s = w->services; s != NULL; s = s->next)
         if (s->on_reload != NULL && view->generation->config->tokens[s->token_id].file != NULL)
             s->on_reload(s->own, view->generation->config);
@@ -232,6 +236,8 @@ static void enter(struct edge_worker *w, enum phase phase, int64_t limit_ms)
 static void close_all(struct edge_worker *w)
 {
     enter(w, PHASE_CLOSE, 0);
+    if (w->on_close != NULL)
+        w->on_close(w->close_arg);
     batch_desk_close(&w->desk);
     edge_checker_close(w->ctx.checker); /* the clients are gone, so no check waits */
     edge_checker_close(w->ctx.aside);
@@ -323,15 +329,14 @@ static void begin_settle(struct edge_worker *w)
     edge_exchange_cut_all(&w->ctx);
 }
 
-/* The sign-off tells the leader that no call of this edge runs any more, on any worker. */
+/* The sign-off tells the leader that no call of this edge runs any more, on any worker. All workers
+ * stay until then, so that new providers reach those that still have connections. */
 static bool sign_off(struct edge_worker *w)
 {
-    if (w->reporter == NULL)
-        return true;
     for (unsigned i = 0; i < w->ctx.n_workers; i++)
         if (!w->ctx.workers[i]->gauges.ended)
             return false;
-    return edge_reporter_sign_off(w->reporter, &w->ctx);
+    return w->reporter == NULL || edge_reporter_sign_off(w->reporter, &w->ctx);
 }
 
 static void advance(struct edge_worker *w)
@@ -430,7 +435,7 @@ static void on_tick(uv_timer_t *timer)
     }
     if (w->phase > PHASE_SERVE)
         advance(w);
-    else if (w->polls_providers)
+    if (w->polls_providers && w->phase != PHASE_CLOSE)
         edge_shared_tick(w->ctx.shared, w->ctx.ledger, uv_now(&w->loop));
 }
 
@@ -615,6 +620,12 @@ void edge_worker_know_all(struct edge_worker *w, struct edge_metrics *const *all
 {
     w->ctx.workers = all;
     w->ctx.n_workers = n;
+}
+
+void edge_worker_on_close(struct edge_worker *w, void (*on_close)(void *arg), void *arg)
+{
+    w->on_close = on_close;
+    w->close_arg = arg;
 }
 
 void edge_worker_share(struct edge_worker *w, struct edge_shared *shared, bool polls)

@@ -31,6 +31,9 @@ edge_worker_new(struct edge_worker **out, const struct edge_config *config,
 uint16_t edge_worker_port(const struct edge_worker *w);
 /* Its /readyz then answers for all workers. all: their metrics. Call it before edge_worker_start. */
 void edge_worker_know_all(struct edge_worker *w, struct edge_metrics *const *all, unsigned n);
+/* Before the start. The worker calls this function on its own thread, when all workers have ended
+ * their calls. After it has returned, nobody may call edge_worker_view or edge_worker_offer. */
+void edge_worker_on_close(struct edge_worker *w, void (*on_close)(void *arg), void *arg);
 /* Before the start, if the edge has a providers_key. Exactly one worker polls for new versions. */
 void edge_worker_share(struct edge_worker *w, struct edge_shared *shared, bool polls);
 /* Notes its holds there from now on. Call it before edge_worker_start. */

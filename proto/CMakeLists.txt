@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 add_library(holdfast_base STATIC base/buf.c base/check.c base/conf.c base/descriptors.c base/file.c base/log.c base/loopback.c base/pages.c base/random.c
-                                 base/atomic_file.c base/broker.c base/csv.c base/range.c base/web_page.c
+                                 base/atomic_file.c base/broker.c base/credentials.c base/csv.c base/range.c base/web_page.c
                                  base/folder_id.c base/invariant.c base/shipped.c base/started.c base/typed.c)
 target_link_libraries(holdfast_base PRIVATE hf::inih hf::utf8proc)
 

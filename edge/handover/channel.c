@@ -11,6 +11,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#define STATE_CONNECTED "03" /* in /proc/net/unix */
+
 enum { BACKLOG = 16 };
 
 union control {
@@ -89,6 +91,28 @@ int handover_connect(pid_t pid)
     if (!limit_waits(fd) || connect(fd, (struct sockaddr *)&address, size) != 0)
         return close_with(fd, -errno);
     return check_peer(fd, pid);
+}
+
+bool handover_has_retired(pid_t pid)
+{
+    struct sockaddr_un address;
+    char line[256], state[3], name[128];
+    bool is_connected = false, listens = false;
+    FILE *sockets = fopen("/proc/net/unix", "re");
+    if (sockets == NULL)
+        return false;
+    (void)name_of(pid, &address);
+    while (fgets(line, sizeof line, sockets) != NULL) {
+        if (sscanf(line, "%*s %*s %*s %*s %*s %2s %*s @%127s", state, name) != 2 ||
+            strcmp(name, address.sun_path + 1) != 0)
+            continue;
+        if (strcmp(state, STATE_CONNECTED) == 0)
+            is_connected = true;
+        else
+            listens = true;
+    }
+    (void)fclose(sockets);
+    return is_connected && !listens;
 }
 
 bool handover_send(int channel, enum handover_kind kind, const char *text, int fd)

@@ -6,7 +6,7 @@
  *   connects, and checks its files
  *   ASK, with its identity              ->
  *                                       <-     UNCHANGED, FOREIGN or REFUSED, which end the talk;
- *                                              or each LISTENER, each OLD process, and OFFER
+ *                                              or each LISTENER, each OLD process, SIGNERS, and OFFER
  *   loads prices and providers,
  *   tells its supervisor, accepts calls
  *   RETIRE                              ->     closes its listeners
@@ -36,6 +36,7 @@ enum handover_kind {
     HANDOVER_REFUSED = 'n',   /* The text is the cause. */
     HANDOVER_LISTENER = 'l',  /* The descriptor is a listening socket. */
     HANDOVER_OLD = 'p',       /* The connection to an older process, and its state_dir */
+    HANDOVER_SIGNERS = 's',   /* The descriptor is the file of signers.h. */
     HANDOVER_UNREADY = 'y',   /* The incumbent cannot serve calls at the moment. */
     HANDOVER_OFFER = 'o',     /* The text is the incumbent's state_dir. */
     HANDOVER_FAILED = 'f',    /* The text is the cause. */
@@ -63,6 +64,9 @@ struct handover_peer {
 int handover_listen(void);
 int handover_accept(int listener);
 int handover_connect(pid_t pid);
+/* Returns whether the process is an edge that has handed over: it has the connection to its
+ * successor, and no longer listens. tools/packaging/needrestart applies the same rule. */
+bool handover_has_retired(pid_t pid);
 
 /* Both block for at most HANDOVER_ANSWER_S, and return false if the other side is gone or silent.
  * `fd` is -1 for none, and stays the caller's. */

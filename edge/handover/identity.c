@@ -7,7 +7,9 @@
 #include "proto/wire/hash.h"
 
 #include <fnmatch.h>
+#include <link.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -18,6 +20,7 @@ static bool is_incidental(const char *entry)
 {
     static const char *const patterns[] = {(HAND_OVER_VARIABLE "*"),
                                            (BASE_BROKER_VARIABLE "=*"),
+                                           "CREDENTIALS_DIRECTORY=*",
                                            "INVOCATION_ID=*",
                                            "JOURNAL_STREAM=*",
                                            "MAINPID*",
@@ -57,6 +60,28 @@ static void add_file(struct proto_sha256 *digest, const char *path)
     proto_sha256_add(digest, &file.st_ino, sizeof file.st_ino);
 }
 
+static int add_library(struct dl_phdr_info *library, size_t size, void *digest)
+{
+    (void)size;
+    add_file(digest, library->dlpi_name);
+    return 0;
+}
+
+bool handover_has_deleted_library(void)
+{
+    char *line = NULL;
+    size_t size = 0;
+    bool found = false;
+    FILE *maps = fopen("/proc/self/maps", "re");
+    if (maps == NULL)
+        return false;
+    while (!found && getline(&line, &size, maps) > 0)
+        found = fnmatch("* r-xp *.so* (deleted)\n", line, 0) == 0;
+    free(line);
+    (void)fclose(maps);
+    return found;
+}
+
 void handover_identity(const char *config_path, char out[HANDOVER_TEXT_MAX])
 {
     struct proto_sha256 digest;
@@ -64,6 +89,7 @@ void handover_identity(const char *config_path, char out[HANDOVER_TEXT_MAX])
     struct rlimit files = {0};
     proto_sha256_init(&digest);
     add_file(&digest, "/proc/self/exe");
+    (void)dl_iterate_phdr(add_library, &digest);
     add_environment(&digest);
     (void)getrlimit(RLIMIT_NOFILE, &files);
     proto_sha256_add(&digest, &files.rlim_max, sizeof files.rlim_max);

@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a process gets at its start, and no SIGHUP can change: its program file, its environment and
- * its limit of open files. The program counts by its inode, so a replaced file is new even if its
- * contents are the same.
- *
- * Libraries do not count. They are updated without the operator, whose next reload would then end
- * the stored IDs that a former API key has signed.
+ * What a process gets at its start, and no SIGHUP can change: its program file, its libraries, its
+ * environment and its limit of open files. Files count by their inodes, so a replaced file is new
+ * even if its contents are the same.
  */
 #ifndef HOLDFAST_EDGE_HANDOVER_IDENTITY_H
 #define HOLDFAST_EDGE_HANDOVER_IDENTITY_H
@@ -13,7 +10,11 @@
 
 enum { HANDOVER_DIGEST_CHARS = 64 };
 
-/* Writes a digest of all that, followed by the path of the configuration. */
+/* Writes a digest of all that, followed by the path of the configuration. Call it at the start,
+ * before the process loads any further library. */
 void handover_identity(const char *config_path, char out[HANDOVER_TEXT_MAX]);
+/* Returns whether a library of this process has been replaced or deleted. Unlike the identity, this
+ * covers those that were loaded later, such as the modules of OpenSSL and of the name service. */
+bool handover_has_deleted_library(void);
 
 #endif

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/handover/incumbent.h"
 
+#include "edge/exchange/generation.h"
 #include "edge/handover/identity.h"
 #include "edge/handover/readiness.h"
+#include "edge/handover/signers.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/http/listeners.h"
@@ -60,17 +62,31 @@ static void dismiss(struct handover_incumbent *in, enum handover_kind answer)
     drop_successor(in);
 }
 
-/* If this process cannot read the file that the successor has checked, only the successor can apply
- * it. */
-static bool has_new_fixed_settings(const struct handover_incumbent *in)
+/* `fresh` is NULL if this process cannot read the file that the successor has checked. Then only the
+ * successor can apply it. */
+static bool sighup_is_enough(const struct handover_incumbent *in, const char *identity,
+                             const struct edge_config *fresh)
 {
-    char text[BASE_CONF_ERROR];
-    struct edge_config *fresh;
-    if (edge_config_load(&fresh, in->identity + HANDOVER_DIGEST_CHARS, text) < 0)
-        return true;
-    const bool found = edge_config_needs_restart(in->config, fresh, text);
-    edge_config_free(fresh);
-    return found;
+    char settings[BASE_CONF_ERROR];
+    return strcmp(identity, in->identity) == 0 && !handover_has_deleted_library() &&
+           fresh != NULL && !edge_config_needs_restart(in->config, fresh, settings);
+}
+
+static bool send_signers(const struct handover_incumbent *in, const struct edge_config *fresh)
+{
+    struct edge_generation *g = in->newest(in->arg);
+    const struct edge_targets *running = g->targets;
+    if (running->pending)
+        running = &g->config->targets;
+    if (fresh == NULL)
+        fresh = g->config;
+    const int fd = handover_signers_write(running, &fresh->targets);
+    edge_generation_release(g);
+    if (fd < 0)
+        return false;
+    const bool sent = handover_send(in->successor, HANDOVER_SIGNERS, "", fd);
+    (void)close(fd);
+    return sent;
 }
 
 static bool send_listeners(int channel)
@@ -85,10 +101,10 @@ static bool send_listeners(int channel)
     return sent;
 }
 
-static bool send_offer(const struct handover_incumbent *in)
+static bool send_offer(const struct handover_incumbent *in, const struct edge_config *fresh)
 {
     const char *state_dir = in->config->state_dir;
-    bool sent = send_listeners(in->successor);
+    bool sent = send_listeners(in->successor) && send_signers(in, fresh);
     for (unsigned i = 0; sent && i < in->n_old; i++)
         sent = handover_send(in->successor, HANDOVER_OLD, in->old[i].state_dir, in->old[i].fd);
     if (sent && handover_unready_cause(in->workers, in->n_workers) != NULL)
@@ -101,12 +117,15 @@ static bool send_offer(const struct handover_incumbent *in)
 static void on_asked(struct handover_incumbent *in, const char *identity)
 {
     char cause[BASE_CONF_ERROR];
+    struct edge_config *fresh;
+    if (edge_config_load(&fresh, in->identity + HANDOVER_DIGEST_CHARS, cause) < 0)
+        fresh = NULL;
     if (strlen(identity) < HANDOVER_DIGEST_CHARS ||
         strcmp(identity + HANDOVER_DIGEST_CHARS, in->identity + HANDOVER_DIGEST_CHARS) != 0) {
         dismiss(in, HANDOVER_FOREIGN);
     } else if (in->is_stopping) {
         refuse(in, "the running edge is stopping");
-    } else if (strcmp(identity, in->identity) == 0 && !has_new_fixed_settings(in)) {
+    } else if (sighup_is_enough(in, identity, fresh)) {
         dismiss(in, HANDOVER_UNCHANGED);
     } else if (in->n_old == HAND_OVER_OLD_MAX) {
         (void)snprintf(
@@ -114,11 +133,12 @@ static void on_asked(struct handover_incumbent *in, const char *identity)
             "%d old processes are still finishing their calls: reload when one has ended",
             HAND_OVER_OLD_MAX);
         refuse(in, cause);
-    } else if (send_offer(in)) {
+    } else if (send_offer(in, fresh)) {
         in->has_offered = true;
     } else {
         refuse(in, "the running edge cannot pass on its listening sockets");
     }
+    edge_config_free(fresh);
 }
 
 static void retire(struct handover_incumbent *in)

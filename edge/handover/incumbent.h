@@ -11,6 +11,7 @@
 
 #include <pthread.h>
 
+struct edge_generation;
 struct edge_metrics;
 struct metrics_reloads;
 
@@ -23,6 +24,8 @@ struct handover_incumbent {
     struct metrics_reloads *reloads; /* A failed hand-over counts as a failed reload. */
     struct handover_peer old[HAND_OVER_OLD_MAX];
     unsigned n_old;
+    /* Returns a reference to the generation that serves, which the incumbent releases. */
+    struct edge_generation *(*newest)(void *arg);
     /* Closes all listeners soon, and lets the calls finish. It is called at most once. */
     void (*on_retire)(void *arg);
     /* Another process has ended, and may have left a journal. `state_dir` is "" if unknown. */

@@ -109,6 +109,7 @@ bool handover_begin(struct handover_successor *s, char error[BASE_CONF_ERROR])
 {
     *s = (struct handover_successor){.incumbent = number_in(HAND_OVER_VARIABLE),
                                      .channel = -1,
+                                     .signers = -1,
                                      .supervisor = number_in(HAND_OVER_FD_VARIABLE)};
     (void)signal(SIGPIPE, SIG_IGN);
     if (s->supervisor < 0 && !detach(s, error))
@@ -149,7 +150,8 @@ int handover_ask(struct handover_successor *s, const char *identity, char error[
         return leave_to_sighup("the running edge has a wrapper");
     (void)handover_send(s->channel, HANDOVER_ASK, identity, -1); /* A refusal may wait already. */
     while (handover_receive(s->channel, &m)) {
-        if (m.fd >= 0 && m.kind != HANDOVER_LISTENER && m.kind != HANDOVER_OLD)
+        if (m.fd >= 0 && m.kind != HANDOVER_LISTENER && m.kind != HANDOVER_OLD &&
+            m.kind != HANDOVER_SIGNERS)
             (void)close(m.fd);
         switch (m.kind) {
         case HANDOVER_UNCHANGED:
@@ -164,6 +166,9 @@ int handover_ask(struct handover_successor *s, const char *identity, char error[
             break;
         case HANDOVER_OLD:
             remember(s, m.fd, m.text);
+            break;
+        case HANDOVER_SIGNERS:
+            s->signers = m.fd;
             break;
         case HANDOVER_UNREADY:
             s->incumbent_is_unready = true;

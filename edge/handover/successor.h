@@ -15,6 +15,7 @@ struct handover_successor {
     pid_t incumbent;
     int channel;    /* -1: The incumbent cannot hand over, or has retired. */
     int supervisor; /* The result goes to this descriptor. -1: It has been sent. */
+    int signers;    /* For handover_signers_read. -1: The incumbent has sent none. */
     bool is_detached, incumbent_is_unready;
     bool name_is_taken; /* Another process listens under the name of the incumbent's socket. */
     struct handover_peer old[HAND_OVER_OLD_MAX]; /* The last one is the incumbent. */

@@ -179,7 +179,7 @@ static int read_former(const struct reading *r, struct edge_provider *p)
     return rc;
 }
 
-static bool add_former(struct edge_provider *p, const char *credential)
+bool edge_provider_add_former(struct edge_provider *p, const char *credential)
 {
     if (credential == NULL || (p->signer != NULL && strcmp(p->signer, credential) == 0))
         return true;
@@ -196,9 +196,9 @@ bool edge_provider_inherit(struct edge_provider *p, const struct edge_provider *
 {
     if (p->credential != NULL && before->credential != NULL && p->credential != before->credential)
         edge_credential_inherit(p->credential, before->credential);
-    bool ok = add_former(p, before->signer);
+    bool ok = edge_provider_add_former(p, before->signer);
     for (unsigned i = 0; ok && i < EDGE_FORMER_KEYS; i++)
-        ok = add_former(p, before->former[i]);
+        ok = edge_provider_add_former(p, before->former[i]);
     return ok;
 }
 
@@ -209,6 +209,13 @@ const char *edge_provider_signer(const struct edge_provider *p, unsigned i)
     return i < EDGE_FORMER_KEYS ? p->former[i] : NULL;
 }
 
+const char *edge_provider_lasting_secret(const struct edge_provider *p)
+{
+    if (p->signer == process_secret)
+        return NULL;
+    return p->signer;
+}
+
 /* The document names earlier signers as they are, because `provider adopt` has copied them. */
 static int read_signers(const struct reading *r, struct edge_provider *p)
 {
@@ -217,10 +224,11 @@ static int read_signers(const struct reading *r, struct edge_provider *p)
     const bool is_shared = base_conf_allows_secrets(r->conf);
     for (unsigned i = 0; is_shared && i < SCHEMA_NUMBERED_MAX; i++) {
         schema_numbered("former_id_secret", i, key);
-        if (!add_former(p, base_conf_get(r->conf, r->section, key)))
+        if (!edge_provider_add_former(p, base_conf_get(r->conf, r->section, key)))
             return -ENOMEM;
     }
-    return add_former(p, own_secret(p)) ? 0 : -ENOMEM; /* it has signed until id_secret was set */
+    /* The provider's own secret has signed until id_secret was set. */
+    return edge_provider_add_former(p, own_secret(p)) ? 0 : -ENOMEM;
 }
 
 /* ---- the APIs ---- */

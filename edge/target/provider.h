@@ -85,10 +85,14 @@ __attribute__((warn_unused_result)) int edge_provider_read(struct edge_provider 
 void edge_provider_close(struct edge_provider *p); /* wipes the API key */
 /* After a reload: the keys that `before` has become former ones. False: no memory. */
 bool edge_provider_inherit(struct edge_provider *p, const struct edge_provider *before);
+/* Appends one former secret, unless it is known or there are too many. False: no memory. */
+bool edge_provider_add_former(struct edge_provider *p, const char *credential);
 
 /* The secrets of the ids that clients are told, such as those of stored responses. Number 0 signs
  * new ids; an id of any of them is valid. NULL ends them. A new token changes none of them. */
 const char *edge_provider_signer(const struct edge_provider *p, unsigned i);
+/* Signer number 0, or NULL if another process with the same files would have another one. */
+const char *edge_provider_lasting_secret(const struct edge_provider *p);
 
 /* Whether it serves a path behind its base_url. The path's first part names the API:
  * "/messages/count_tokens" belongs to `messages`. */

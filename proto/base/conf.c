@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/base/conf.h"
 
+#include "proto/base/credentials.h"
 #include "proto/base/log.h"
 #include "proto/base/str.h"
 #include "proto/base/typed.h"
@@ -560,6 +561,9 @@ static char *beside_file(const struct base_conf *c, const char *v)
     char *path;
     const char *slash = strrchr(c->path, '/');
     int dir = v[0] == '/' || !slash ? 0 : (int)(slash - c->path + 1);
+    char *credential = base_credentials_path(v);
+    if (credential)
+        return credential;
     return asprintf(&path, "%.*s%s", dir, c->path, v) < 0 ? NULL : path;
 }
 

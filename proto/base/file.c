@@ -2,6 +2,7 @@
 #include "proto/base/file.h"
 
 #include "proto/base/broker.h"
+#include "proto/base/credentials.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -42,6 +43,12 @@ static FILE *open_file(const char *path)
     FILE *f = fopen(path, "re");
     if (f || errno != EACCES)
         return f;
+    char *credential = base_credentials_path(path);
+    if (credential) {
+        f = fopen(credential, "re");
+        free(credential);
+        return f;
+    }
     const int fd = base_broker_open(path);
     if (fd < 0) {
         errno = EACCES;

@@ -6,7 +6,7 @@
  *   1. HOLDFAST_RELOAD=PID holdfast-edge --config FILE --check
  *   2. If that has succeeded, it sends SIGHUP to the edge that serves now.
  *
- * Step 1 checks the files. It then hands over if the program file, the environment, the
+ * Step 1 checks the files. It then hands over if the program file, a library, the environment, the
  * limit of open files or a setting that SIGHUP cannot apply has changed. Its exit status is:
  *
  *   0  A new process serves, or SIGHUP is enough, or PID cannot hand over. The last case covers a
@@ -21,8 +21,8 @@
  * another edge.
  *
  * A retired process finishes its calls for HAND_OVER_RETIRE_MS, or for drain_timeout_ms if that is
- * longer. SIGTERM shortens this to drain_timeout_ms. The process ignores a further SIGTERM, which
- * systemd sends when the main process has ended. A SIGINT after that ends it at once.
+ * longer. SIGTERM shortens this to drain_timeout_ms. The process ignores a further SIGTERM, because
+ * a supervisor may send two. A SIGINT after that ends it at once.
  */
 #ifndef HOLDFAST_PROTO_BASE_HAND_OVER_H
 #define HOLDFAST_PROTO_BASE_HAND_OVER_H

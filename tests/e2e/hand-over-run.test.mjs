@@ -2,6 +2,7 @@
 // F113: `holdfastctl run` hands over on SIGHUP, and `status --check` tells a hand-over from a drain.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { Agent } from 'node:http';
 import { basename, join } from 'node:path';
 import test from 'node:test';
 import { GatedProvider, ended } from './lib/hand-over.mjs';
@@ -9,12 +10,14 @@ import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { replace } from './lib/reload.mjs';
 import { FREE_PORTS, Machine, childrenOf, isAlive } from './lib/set-up.mjs';
+import { chat, post } from './lib/tenant.mjs';
 import { onTerminal } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 
 test('F113 holdfastctl run', async (t) => {
     const provider = new GatedProvider();
-    const m = new Machine(t, (await provider.listen(t)).replace('/v1', ''));
+    const providerUrl = await provider.listen(t);
+    const m = new Machine(t, providerUrl.replace('/v1', ''));
     await m.setup(...FREE_PORTS);
     const [systemLibrary] = /\/\S+libz\.so\S*/.exec((await run('ldd', [program('holdfast-edge')])).stdout);
     const installLibrary = () => replace(join(m.home, basename(systemLibrary)), readFileSync(systemLibrary));
@@ -55,12 +58,51 @@ test('F113 holdfastctl run', async (t) => {
         assert.equal((await m.call('gpt-4o-mini')).status, 200);
     });
 
-    // A new process would not know the former API keys, which have signed stored IDs.
-    await t.test('a reload after the update of a library keeps the process', async () => {
-        installLibrary();
-        reloadWith('');
-        const [, pid] = await keeper.waitLine(/"pid":(\d+),"event":"(?:reloaded","providers|took_over)"/);
-        assert.equal(Number(pid), serving);
+    await t.test('F124 a reload after the update of a library hands over, and the IDs of former API keys stay valid', async () => {
+        async function respond(previous) {
+            const body = JSON.stringify({ model: 'gpt-4o-mini', input: 'Hello', max_output_tokens: 20, previous_response_id: previous });
+            const headers = { authorization: `Bearer ${m.key}`, 'content-type': 'application/json', connection: 'close' };
+            const answer = await (await fetch(`${m.stands.base_url}/responses`, { method: 'POST', headers, body })).json();
+            assert.match(answer.id ?? answer.error.message, /_hf/);
+            return answer.id;
+        }
+        async function reload({ newKey, newLibrary }) {
+            if (newKey) {
+                replace(m.file('keys/openai'), newKey);
+            }
+            if (newLibrary) {
+                installLibrary();
+            }
+            reloadWith('');
+            const [, pid] = await keeper.waitLine(/"pid":(\d+),"event":"(?:reloaded","providers|took_over)"/);
+            assert.equal(Number(pid) !== serving, Boolean(newLibrary));
+            serving = Number(pid);
+            await keeper.waitLine(newLibrary ? /^ready address/ : /"reloaded"/);
+        }
+        const ids = [];
+        for (const change of [{ newKey: 'sk-second-0123456789' }, { newLibrary: true }, { newKey: 'sk-third-0123456789', newLibrary: true }, {}]) {
+            ids.push(await respond());
+            await reload(change);
+            await Promise.all(ids.map(respond));
+        }
+        assert.deepEqual(readFileSync(`/proc/${serving}/cmdline`, 'utf8').split('\0').filter(Boolean).slice(1), ['--config', m.file('edge.conf')]);
+    });
+
+    await t.test('F124 an old process sends no new call to a replaced shared provider', async (t) => {
+        const next = new GatedProvider(), nextUrl = await next.listen(t), agent = new Agent({ keepAlive: true });
+        t.after(() => agent.destroy());
+        const keyOptions = ['--key-file', m.file('keys/openai'), '--force'];
+        await m.ctl('provider', 'add', 'shared', '--base-url', providerUrl, '--models', 'gpt-4o', ...keyOptions);
+        const call = (more, onData) => post(m.stands.url, m.key, chat('gpt-4o', more), { agent, onData });
+        const begun = Promise.withResolvers(), running = call({ stream: true }, begun.resolve); // It keeps the connection open.
+        await begun.promise;
+        const old = await handOver();
+        await m.ctl('provider', 'set', 'shared', '--base-url', nextUrl, ...keyOptions);
+        await keeper.waitLine(new RegExp(`"pid":${old},"event":"providers_loaded"`));
+        provider.finish();
+        await running;
+        assert.deepEqual([(await call()).headers.connection, next.billed], ['close', 1]);
+        await ended(old);
     });
 
     await t.test('the new process has the sandbox, and status --check passes throughout', async () => {

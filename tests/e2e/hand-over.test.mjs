@@ -198,6 +198,29 @@ proxy = http://edge@127.0.0.1:${otherPort}\nproxy_password_file = ${password}\n`
     assert.equal(unchanged.find('taking_over'), undefined);
 });
 
+test('F124 a reload hands over if a library was replaced that the edge has loaded after its start', async () => {
+    const [, modules] = /"(.*)"/.exec((await run('openssl', ['version', '-m'])).stdout);
+    const installModule = () => install(join(modules, 'legacy.so'), join(cluster.dir, 'legacy.so'));
+    const env = { OPENSSL_CONF: join(cluster.dir, 'openssl.cnf'), OPENSSL_MODULES: cluster.dir };
+    replace(env.OPENSSL_CONF, 'openssl_conf = init\n[init]\nproviders = all\n[all]\ndefault = on\nlegacy = on\n[on]\nactivate = 1\n');
+    installModule();
+    await handOver(env);
+    const unchanged = beginReload(env);
+    assert.equal(await unchanged.status, 0);
+    installModule();
+    await handOver(env);
+    assert.equal(unchanged.find('taking_over'), undefined);
+});
+
+test('F124 an old process sends no new call to a provider that the same reload has replaced', async (t) => {
+    const next = new GatedProvider(), agent = new Agent({ keepAlive: true });
+    t.after(() => agent.destroy());
+    configure('workers = 3', original.replace(cluster.providerUrl, await next.listen(t)));
+    await call(agent);
+    await handOver();
+    assert.deepEqual([(await call(agent)).headers.connection, provider.billed, next.billed], ['close', 1, 1]);
+});
+
 test('F113 a process that cannot hand over is left to SIGHUP', async () => {
     upgrade();
     const copy = join(cluster.dir, 'copy.conf');

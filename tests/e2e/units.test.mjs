@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
+import { haltStream } from '../install/lib/halted-stream.mjs';
 import { root } from './lib/place.mjs';
 import { bootMachines, whyNoMachines } from './lib/ssh-machines.mjs';
 import { until } from './lib/wait.mjs';
@@ -22,6 +23,7 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
     // For this prefix, setup copies the units to /etc.
     await machine.sh(`mkdir -p /opt/holdfast/bin /opt/holdfast/lib
         cp /usr/local/bin/holdfast* /opt/holdfast/bin && cp -r /usr/local/lib/systemd /opt/holdfast/lib`);
+    machine.put(join(root, 'tools/packaging/needrestart'), '/opt/holdfast/share/holdfast/needrestart');
     const { api_key: key } = JSON.parse(await machine.sh(`${SETUP} --json`));
     const serves = () => until('a served call', async () => (await machine.call('http://127.0.0.1:7406/v1', key)).status === 200);
 
@@ -54,23 +56,11 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         await machine.sh('systemctl start holdfast-edge');
     });
 
-    /** Starts a stream, and halts the provider after the first line. The returned function lets the stream finish. */
-    async function haltStream() {
-        const body = { ...CHAT, stream: true, metadata: { mock_interval_ms: '50' } };
-        const client = await machine.start(['sh', '-c', `mock=$(systemctl show -P MainPID mock)
-            curl -sN http://127.0.0.1:7406/v1/chat/completions -H 'Authorization: Bearer ${key}' --json '${JSON.stringify(body)}' |
-            { read -r line; kill -STOP $mock; echo halted; cat; }`]);
-        await client.waitLine(/^halted/);
-        return async () => {
-            await machine.sh('systemctl kill -s CONT mock');
-            await client.exited;
-            assert.match(client.lines.join('\n'), /"finish_reason":"stop"[^]*\[DONE\]/);
-        };
-    }
+    const halt = () => haltStream(machine, 'http://127.0.0.1:7406/v1', key);
 
-    for (const action of ['stop --no-block', 'restart --no-block', 'kill --kill-who=main -s KILL']) {
+    for (const action of ['stop --no-block', 'restart --no-block']) {
         await t.test(`F113 an old process finishes its stream after systemctl ${action}`, async () => {
-            const old = await mainPid(), finish = await haltStream();
+            const old = await mainPid(), finish = await halt();
             await machine.sh(`${REPLACE_PROGRAM} && systemctl reload holdfast-edge`);
             await machine.sh(`systemctl ${action} holdfast-edge`);
             await until('only the old process to be left', async () => await mainPid() === '0');
@@ -83,8 +73,78 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         });
     }
 
+    await t.test('F124 if the new process is killed, another one serves at once, and the old one goes on', async () => {
+        const old = await mainPid(), finish = await halt();
+        await machine.sh(`${REPLACE_PROGRAM} && systemctl reload holdfast-edge`);
+        const killed = await mainPid();
+        await machine.sh(`kill -KILL ${killed}`);
+        await until('another main process', async () => !['0', killed].includes(await mainPid()));
+        assert.doesNotMatch(await machine.sh('journalctl -o cat -t holdfast-edge'), new RegExp(`"pid":${old},"event":"draining"`));
+        await finish();
+        await serves();
+    });
+
+    await t.test('F124 if the old process is killed, the new one goes on', async () => {
+        const old = await mainPid(), finish = await halt();
+        await machine.sh(`${REPLACE_PROGRAM} && systemctl reload holdfast-edge`);
+        const serving = await mainPid();
+        await machine.sh(`kill -KILL ${old}`);
+        await assert.rejects(finish());
+        await serves();
+        assert.equal(await mainPid(), serving);
+        // The kernel's kill for memory needs a cgroup controller that a container may lack.
+        assert.equal(await machine.sh('systemctl show -P OOMPolicy holdfast-edge'), 'continue');
+    });
+
+    await t.test('F124 a stop also ends the old process that has outlived a crash', async () => {
+        await machine.sh("sed -i '/^\\[edge\\]/a drain_timeout_ms = 100' /etc/holdfast/edge.conf && systemctl restart holdfast-edge");
+        await serves();
+        const old = await mainPid(), finish = await halt();
+        await machine.sh('sed -i /^drain_timeout_ms.=.100$/d /etc/holdfast/edge.conf && systemctl reload holdfast-edge');
+        await machine.sh('systemctl kill --kill-who=main -s KILL holdfast-edge');
+        await until('the unit to notice', async () => await machine.sh('systemctl show -P SubState holdfast-edge') === 'auto-restart');
+        await machine.sh(`systemctl start holdfast-edge && kill -0 ${old} && systemctl stop holdfast-edge`);
+        assert.equal(await machine.sh(`grep -s ^State /proc/${old}/status | grep -v zombie || true`), '');
+        await assert.rejects(finish());
+        await machine.sh('systemctl start holdfast-edge');
+        await serves();
+    });
+
+    await t.test('F124 an edge with credentials hands over, and a reload still fails on a missing one', async () => {
+        const credentials = '/run/credentials/holdfast-edge.service', dropIn = '/etc/systemd/system/holdfast-edge.service.d/credentials.conf';
+        const provider = (name) => `printf '%s\\n' '[provider ${name}]' 'base_url = http://127.0.0.1:8400/v1' 'api_key_file = ${credentials}/${name}' \\
+            '[route ${name}]' 'provider = ${name}' 'price_model = gpt-4o-mini' >>/etc/holdfast/edge.conf`;
+        // Outside a container, systemd itself makes the mounts shared.
+        await machine.sh(`mount --make-rshared /run && cp -a /etc/holdfast/edge.conf /srv/edge.conf && mkdir -p $(dirname ${dropIn})
+            echo sk-0123456789abcdef >/root/plain && chmod 600 /root/plain && systemd-creds encrypt --with-key=host /root/plain /root/sealed
+            printf '%s\\n' '[Service]' LoadCredential=plain:/root/plain LoadCredentialEncrypted=sealed:/root/sealed >${dropIn}
+            ${provider('plain')} && ${provider('sealed')} && systemctl daemon-reload && systemctl restart holdfast-edge`);
+        try {
+            const first = await mainPid();
+            await machine.sh('systemctl reload holdfast-edge');
+            assert.equal(await mainPid(), first);
+            await machine.sh(`${REPLACE_PROGRAM} && systemctl reload holdfast-edge && systemctl reload holdfast-edge`);
+            assert.notEqual(await mainPid(), first);
+            for (const model of ['plain', 'sealed']) {
+                assert.equal((await machine.call('http://127.0.0.1:7406/v1', key, { model })).status, 200);
+            }
+            await assert.rejects(machine.sh(`${provider('missing')} && systemctl reload holdfast-edge`), /Job for holdfast-edge.service failed/);
+            assert.equal(await machine.sh('find /run/holdfast-credentials -type f'), '');
+        } finally {
+            await machine.sh(`rm ${dropIn} && cp -a /srv/edge.conf /etc/holdfast && systemctl daemon-reload && systemctl restart holdfast-edge`);
+        }
+    });
+
+    await t.test("F124 setup installs the files for needrestart, and keeps the administrator's own", async () => {
+        const own = '/etc/needrestart/restart.d/holdfast-ledger.service';
+        await machine.sh(`test -x /etc/needrestart/restart.d/holdfast-edge.service && cd /etc/needrestart/conf.d
+            echo '# older' >>holdfast.conf && echo mine >${own} && ${SETUP}
+            cmp holdfast.conf /opt/holdfast/share/holdfast/needrestart/conf.d/holdfast.conf`);
+        assert.equal(await machine.sh(`cat ${own}`), 'mine');
+    });
+
     await t.test('F113 expose cuts no stream, and a call at the old process finds a node that has moved', async () => {
-        const finish = await haltStream();
+        const finish = await halt();
         await machine.sh('holdfastctl expose --host 10.0.0.1 && holdfastctl expose --off');
         await finish();
         assert.match(await machine.sh('holdfastctl add-edge --host 10.0.0.4 --node-host 10.0.0.1 --out /srv --json && systemctl restart holdfast-ledger'),
@@ -130,6 +190,16 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         } finally {
             await machine.sh(`rm ${dropIns}/wrapper.conf && systemctl daemon-reload`);
         }
+    });
+
+    await t.test('F124 the edge below a killed wrapper is stopped, so that the next one gets the port', async () => {
+        const dropIn = '/etc/systemd/system/holdfast-edge.service.d/wrapper.conf';
+        const wrapped = 'ExecStart=/usr/bin/timeout 1d /opt/holdfast/bin/holdfast-edge --config /etc/holdfast/edge.conf';
+        await machine.sh(`printf '%s\\n' '[Service]' ExecStart= '${wrapped}' >${dropIn} && systemctl daemon-reload && systemctl restart holdfast-edge`);
+        const killed = await mainPid();
+        await machine.sh(`rm ${dropIn} && systemctl daemon-reload && kill -KILL ${killed}`);
+        await until('another main process', async () => !['0', killed].includes(await mainPid()) && machine.sh('systemctl is-active holdfast-edge'));
+        await serves();
     });
 
     await t.test('a stopped edge is missing, unless its unit is masked', async () => {

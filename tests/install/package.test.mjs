@@ -124,6 +124,8 @@ test('F65_one_command_makes_the_packages', async (t) => {
         const files = join(dir, 'deb');
         await run('dpkg-deb', ['-x', join(out, deb), files]);
         assert.match(text(files, 'usr/lib/systemd/system/holdfast-edge.service'), /^ExecStart=\/usr\/bin\/holdfast-edge /m);
+        assert.equal(statSync(join(files, 'etc/needrestart/restart.d/holdfast-edge.service')).mode & 0o777, 0o755);
+        assert.match((await run('dpkg-deb', ['-I', join(out, deb), 'conffiles'])).stdout, /^\/etc\/needrestart\/conf.d\/holdfast.conf$/m);
         assert.ok(existsSync(join(files, 'usr/lib/holdfast/b675346/bin/holdfast-machine')));
         assert.deepEqual(depends.filter((name) => /raft/.test(name)), []);
         assert.match(text(files, 'usr/share/doc/holdfast/licenses/libraft-dev.txt'), /LGPL/);

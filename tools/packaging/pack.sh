@@ -171,7 +171,10 @@ pack_deb() { # pack_deb DESTDIR OUT
     mv "$dir"/usr/share/zsh/{site-functions,vendor-completions}
     install -D -m 0644 "$from/lintian-overrides" "$dir/usr/share/lintian/overrides/holdfast"
 
-    mkdir "$dir/DEBIAN"
+    mkdir "$dir/DEBIAN" "$dir/etc"
+    mv "$dir/usr/share/holdfast/needrestart" "$dir/etc/"
+    chmod +x "$dir"/etc/needrestart/restart.d/*
+    (cd "$dir" && find etc -type f -printf '/%p\n' | sort >DEBIAN/conffiles)
     depends=$(depends_of "$dir")
     # In older versions, TLS 1.3 clients can grow the session cache without limit (CVE-2024-2511).
     depends=${depends/libssl3 (>= 3.0.0)/libssl3 (>= 3.0.14)}

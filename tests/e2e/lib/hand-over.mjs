@@ -28,6 +28,13 @@ export class GatedProvider {
     }
 
     #answer(body, res) {
+        if (body?.input) {
+            this.billed++;
+            const usage = { input_tokens: 1, output_tokens: 1, total_tokens: 2 };
+            const response = { id: `resp_${this.billed}`, object: 'response', status: 'completed', model: body.model, output: [], usage };
+            res.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(response));
+            return;
+        }
         if (!body?.messages) {
             res.writeHead(404).end();
             return;

@@ -8,6 +8,7 @@
 #include "proto/base/file.h"
 #include "proto/base/str.h"
 #include "tools/ctl/host/child.h"
+#include "tools/ctl/host/needrestart.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -136,6 +137,8 @@ int units_place(struct ctl *c, const struct place *p)
     int rv = CTL_OK;
     for (size_t i = 0; rv == CTL_OK && i < sizeof names / sizeof *names; i++)
         rv = place_unit(c, p, names[i]);
+    if (rv == CTL_OK)
+        rv = needrestart_place(c, p);
     if (rv != CTL_OK)
         return rv;
     return child_need(c, (const char *[]){"systemctl", "daemon-reload", NULL},

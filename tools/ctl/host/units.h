@@ -33,8 +33,8 @@ bool units_is_enabled(const char *unit);
 /* Fails if one of the unit files that ship with Holdfast is missing. It also fails if the path of
  * Holdfast's executables has a character that is special in unit files, such as % or a quote. */
 int units_check(struct ctl *c, const struct place *p);
-/* Installs the unit files, and reloads systemd. The units run the executables that are in the same
- * folder as holdfastctl. */
+/* Installs the unit files and the files for needrestart, and reloads systemd. The units run the
+ * executables that are in the same folder as holdfastctl. */
 int units_place(struct ctl *c, const struct place *p);
 /* Starts the unit, now and at each boot. If its program cannot start, the error quotes its log. */
 int units_enable(struct ctl *c, const char *unit);
