@@ -221,6 +221,21 @@ test('F124 an old process sends no new call to a provider that the same reload h
     assert.deepEqual([(await call(agent)).headers.connection, provider.billed, next.billed], ['close', 1, 1]);
 });
 
+test('F124 a hand-over passes on no provider key in the clear', async () => {
+    const [, name] = new RegExp(`@(holdfast-edge/\\d+/${serving})$`, 'm').exec(readFileSync('/proc/net/unix', 'utf8'));
+    const { stdout } = await run('python3', ['-c', `import os, socket, sys
+s = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+s.connect('\\0${name}')
+s.send(b'a' + b'0' * 64 + sys.argv[1].encode())
+kind = None
+while kind != b's':
+    kind, fds, *_ = socket.recv_fds(s, 9999, 1)
+print(os.read(fds[0], 9999).decode())`, conf]);
+    const [, sealed] = /^\S+ ([0-9a-f]+)$/m.exec(stdout);
+    assert.doesNotMatch(Buffer.from(sealed, 'hex').toString('latin1'), /Bearer/);
+    assert.equal((await call()).status, 200);
+});
+
 test('F113 a process that cannot hand over is left to SIGHUP', async () => {
     upgrade();
     const copy = join(cluster.dir, 'copy.conf');
