@@ -116,8 +116,8 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
             '[route ${name}]' 'provider = ${name}' 'price_model = gpt-4o-mini' >>/etc/holdfast/edge.conf`;
         // Outside a container, systemd itself makes the mounts shared.
         await machine.sh(`mount --make-rshared /run && cp -a /etc/holdfast/edge.conf /srv/edge.conf && mkdir -p $(dirname ${dropIn})
-            echo sk-0123456789abcdef >/root/plain && chmod 600 /root/plain && systemd-creds encrypt --with-key=host /root/plain /root/sealed
-            printf '%s\\n' '[Service]' LoadCredential=plain:/root/plain LoadCredentialEncrypted=sealed:/root/sealed >${dropIn}
+            echo sk-0123456789abcdef >/srv/plain && chmod 600 /srv/plain && systemd-creds encrypt --with-key=host /srv/plain /srv/sealed
+            printf '%s\\n' '[Service]' LoadCredential=plain:/srv/plain LoadCredentialEncrypted=sealed:/srv/sealed >${dropIn}
             ${provider('plain')} && ${provider('sealed')} && systemctl daemon-reload && systemctl restart holdfast-edge`);
         try {
             const first = await mainPid();
