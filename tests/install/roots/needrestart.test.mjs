@@ -20,6 +20,7 @@ for (const release of ['12', '13']) {
         const listed = () => machine.sh('needrestart -l -b 2>&1 | grep -v ^NEEDRESTART-VER || true');
         const halt = () => haltStream(machine, holdfast.url, holdfast.key);
         await machine.sh(`${INSTALL} /srv/holdfast.deb
+            echo 'push @{$nrconf{blacklist_rc}}, qr(^mock);' >/etc/needrestart/conf.d/mock.conf
             systemd-run --unit mock holdfast-mock --port 8098`, PATIENT);
         holdfast.provider = 'http://127.0.0.1:8098/v1';
         holdfast.read((await machine.run(holdfast.setupLine())).stdout);
