@@ -45,10 +45,10 @@ static enum proto_code may_read(struct page *p, const struct core_reader *reader
         return PROTO_FORBIDDEN;
     if (q->kind == PROTO_QUERY_whoami)
         return PROTO_OK; /* whoami_row checks whether the key may still be used */
-    if (q->kind == PROTO_QUERY_repeat)
-        return PROTO_OK; /* The row belongs to no org, and only the request's sender can decrypt it. */
     if (p->who.role == PROTO_ROLE_key && !core_authority_key(p->m, &p->who, &code))
         return code;
+    if (q->kind == PROTO_QUERY_repeat)
+        return PROTO_OK; /* The row belongs to no org, and only the request's sender can decrypt it. */
     if (!proto_uuid_none(&p->who.org) && !proto_uuid_eq(&q->org, &p->who.org))
         return PROTO_FORBIDDEN;
     if (proto_uuid_none(&q->org))

@@ -67,7 +67,8 @@ const RIGHTS = [
     [EVERYBODY, ['heads']],
     [['operator token'], ['head_close']],
     [KNOWN, ['whoami', 'price/active', 'provider/models'], NO_CHILD_OVER_HTTP],
-    [KNOWN, ['operations', 'repeat']],
+    [KNOWN, ['operations']],
+    [KNOWN.filter((name) => name !== 'child key'), ['repeat']],
     [[...MANAGERS, 'member', 'viewer', 'providers service'], ['repeat_end']],
     [EVERYBODY, ['prices'], { http: { may: KNOWN, ...NO_CHILD_OVER_HTTP.http } }],
 

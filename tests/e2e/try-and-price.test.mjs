@@ -114,7 +114,8 @@ test('a_wrong_price_change_names_its_cause_and_makes_no_version', async () => {
 
 test('F123 a repeated rollback of prices and a repeated provider change make one version each', async () => {
     await editor.ok('price/set', { model: 'twice', input: '1', output: '2' });
-    for (const [path, body] of [['price/rollback', {}], ['provider/route', { model: 'twice', to: ['openai=gpt-4o'] }]]) {
+    const added = { name: 'second', preset: 'openai', base_url: provider.url, api_key: PROVIDER_KEY, models: ['other'] };
+    for (const [path, body] of [['price/rollback', {}], ['provider/add', added]]) {
         const client = editor.with({ 'idempotency-key': path });
         const first = await client.ok(path, body);
         assert.deepEqual(await client.ok(path, body), first);

@@ -801,7 +801,9 @@ static void execute(struct shadow *s, const struct proto_command *c,
         shadow_reserve(s, org, by.key, c, digest, r);
     else if (shadow_attempt_is_behind(s, c))
         shadow_code(r, PROTO_IDEMPOTENT_REPEAT);
-    else if (kind != PROTO_CMD_repeat_end)
+    else if (kind == PROTO_CMD_repeat_end)
+        shadow_repeat_end(s, &by, c, r);
+    else
         run_once(s, org, &by, c, digest, r);
     shadow_attempt_step(s, c, r);
 }

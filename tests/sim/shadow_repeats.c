@@ -33,6 +33,16 @@ bool shadow_attempt_is_behind(struct shadow *s, const struct proto_command *c)
            (q->steps > 0 && !shadow_hash_eq(&q->digest, &a->digest));
 }
 
+/* A request that has changed nothing costs its sender one change. */
+void shadow_repeat_end(struct shadow *s, const struct shadow_sender *by,
+                       const struct proto_command *c, struct proto_result *r)
+{
+    const bool counts = by->login && request_of(s, c->head.attempt.e)->steps == 0;
+    shadow_code(r, counts ? shadow_allowance(s, by, c) : PROTO_OK);
+    if (counts && r->code == PROTO_OK)
+        shadow_allowance_use(s, by, c);
+}
+
 void shadow_attempt_step(struct shadow *s, const struct proto_command *c,
                          const struct proto_result *r)
 {

@@ -208,6 +208,8 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_vault_replace:
     case PROTO_CMD_head_close:
         return !l;
+    case PROTO_CMD_repeat_end:
+        return rank >= 3 || by->user != 0;
     case PROTO_CMD_reserve:
     case PROTO_CMD_invite_accept:
         return false;
@@ -232,7 +234,8 @@ static bool may_send(const struct shadow *s, const struct shadow_sender *by,
     if (shadow_for_strangers(kind) || kind == PROTO_CMD_vault_check)
         return (by->service_rights & PROTO_SERVICE_PEOPLE) != 0;
     if (kind == PROTO_CMD_providers_put ||
-        (kind == PROTO_CMD_price_import && by->role == PROTO_ROLE_service))
+        ((kind == PROTO_CMD_price_import || kind == PROTO_CMD_repeat_end) &&
+         by->role == PROTO_ROLE_service))
         return (by->service_rights & PROTO_SERVICE_PROVIDERS) != 0;
     if (kind >= PROTO_CMD_payment_try && kind <= PROTO_CMD_payment_wake)
         return (by->service_rights & PROTO_SERVICE_BILLING) != 0;
@@ -260,6 +263,7 @@ static bool needs_org(const struct proto_command *c)
     case PROTO_CMD_session_start:
     case PROTO_CMD_session_end:
     case PROTO_CMD_link_make:
+    case PROTO_CMD_repeat_end:
         return !proto_uuid_none(&c->head.org);
     case PROTO_CMD_org_create:
     case PROTO_CMD_org_found:
@@ -291,7 +295,7 @@ unsigned shadow_org_found(const struct shadow *s, const struct shadow_sender *by
 {
     const unsigned kind = c->head.kind, named = shadow_org_of(&c->head.org);
     const bool of_login = kind == PROTO_CMD_session_start || kind == PROTO_CMD_session_end ||
-                          kind == PROTO_CMD_link_make;
+                          kind == PROTO_CMD_link_make || kind == PROTO_CMD_repeat_end;
     if (by->role == PROTO_ROLE_none || !may_send(s, by, c) || (!needs_org(c) && !of_login))
         return SHADOW_ORGS;
     if (by->org == SHADOW_ORGS)
