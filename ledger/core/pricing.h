@@ -130,7 +130,8 @@ static inline bool core_units_cost(struct core_machine *m, const struct core_hol
         units.n[what->units[i].unit] = what->units[i].n;
     if (what->input < 0)
         return proto_price_cost(p.points, p.row->points, what->class, &units, cost) == 0;
-    return proto_price_cost_at(p.points, p.row->points, what->class, &units, what->input, cost) == 0;
+    return proto_price_cost_at(p.points, p.row->points, what->class, &units, what->input, cost) ==
+           0;
 }
 
 #endif

@@ -149,10 +149,11 @@ static void search_new(struct usage_db *db, struct search *s)
 
 static void search_runs(struct usage_db *db, struct search *s)
 {
-    sqlite3_stmt *rows = USAGE_SQL(db,
-                                   "SELECT first_id, last_id, entries FROM runs CROSS JOIN requests "
-                                   "ON bucket = run * ? + ? ORDER BY run DESC",
-                                   USAGE_INT(BUCKETS), USAGE_INT(bucket_of(s->key)));
+    sqlite3_stmt *rows =
+        USAGE_SQL(db,
+                  "SELECT first_id, last_id, entries FROM runs CROSS JOIN requests "
+                  "ON bucket = run * ? + ? ORDER BY run DESC",
+                  USAGE_INT(BUCKETS), USAGE_INT(bucket_of(s->key)));
     while (s->n < s->most && usage_db_row(db, rows)) {
         const uint64_t first_id = (uint64_t)sqlite3_column_int64(rows, 0);
         const uint64_t mask = id_mask(first_id, (uint64_t)sqlite3_column_int64(rows, 1));

@@ -15,11 +15,13 @@ enum {
     PERCENT_PLACES = 4, /* of a rate in millionths */
 };
 
-const struct admin_field admin_bill_fields[] = {
-    {.name = "basis", .kind = ADMIN_NAMED},          {.name = "price_row", .kind = ADMIN_TEXT},
-    {.name = "price_version", .kind = ADMIN_NUMBER}, {.name = "class", .kind = ADMIN_TEXT},
-    {.name = "factor", .kind = ADMIN_TEXT},          {.name = "note", .kind = ADMIN_TEXT},
-    {0}};
+const struct admin_field admin_bill_fields[] = {{.name = "basis", .kind = ADMIN_NAMED},
+                                                {.name = "price_row", .kind = ADMIN_TEXT},
+                                                {.name = "price_version", .kind = ADMIN_NUMBER},
+                                                {.name = "class", .kind = ADMIN_TEXT},
+                                                {.name = "factor", .kind = ADMIN_TEXT},
+                                                {.name = "note", .kind = ADMIN_TEXT},
+                                                {0}};
 const struct admin_field admin_bill_line_fields[] = {
     {.name = "item", .kind = ADMIN_TEXT},    {.name = "text", .kind = ADMIN_TEXT},
     {.name = "amount", .kind = ADMIN_MONEY}, {.name = "quantity", .kind = ADMIN_NUMBER},
@@ -54,7 +56,8 @@ static const struct basis {
 } bases[PROTO_BASIS_COUNT] = {
     [PROTO_BASIS_HOLD] = {"hold", "hold", "the whole hold, because the cost is not known"},
     [PROTO_BASIS_UNITS] = {"units", "capped", "not charged, because it exceeds the hold"},
-    [PROTO_BASIS_REPORTED] = {"reported", "reported", "the cost that the provider or tool reported"},
+    [PROTO_BASIS_REPORTED] = {"reported", "reported",
+                              "the cost that the provider or tool reported"},
     [PROTO_BASIS_BATCH] = {"batch", "batch_rest", "batch lines without a report, and rounding"},
     [PROTO_BASIS_BY_HAND] = {"by_hand", "by_hand", "the cost that an administrator entered"},
 };
@@ -190,7 +193,8 @@ static void add_cost(const struct sheet *s, const struct proto_call_row *row,
     add_amount(s, "earlier", "charged earlier, when the hold expired", given_back);
 }
 
-void admin_call_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_call_row *row)
+void admin_call_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                           const struct proto_call_row *row)
 {
     struct proto_reader in = proto_reader_over(row->bill.n > 0 ? row->bill.p : "", row->bill.n);
     struct proto_bill bill;

@@ -11,6 +11,7 @@
 extern const struct admin_field admin_bill_fields[], admin_bill_line_fields[];
 
 /* Adds the object `bill` to a call's row, unless the call has no amounts to explain. */
-void admin_call_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_call_row *row);
+void admin_call_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                           const struct proto_call_row *row);
 
 #endif

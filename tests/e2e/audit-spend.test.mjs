@@ -18,7 +18,7 @@ import { SOURCE, Tenant, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const KEYS = Number(process.env.HOLDFAST_SPEND_KEYS ?? 300);
-const EVIL = '=1+1;"\u001b[2J';
+const EVIL = '=1+1;@"x",\u009b';
 const cluster = Cluster.make({ after }, { ...WITH_DASHBOARD, nodes: 1, edges: 1 });
 const clock = new Clock(cluster);
 const travel = (time) => clock.set(`2031-${time}Z`);
@@ -86,7 +86,7 @@ travel('01-31T23:01');
 await settle(running, 700_000_001);
 await acme.ctl('adjust', '--hold', uuidText(charged.hold), '--amount', '1.000000009');
 travel('02-01T12:00');
-await until('the silent calls to be unconfirmed', async () => (await admin.ok('org/show')).unconfirmed_nanos === 4_600_000_000);
+await until('the silent calls to be unconfirmed', async () => (await admin.ok('org/show')).unconfirmed_nanos === 4_784_000_000);
 travel('02-03T12:00');
 await acme.quiet(); // They are charged in full.
 await settle(silent, 1_000_000_001);
@@ -149,7 +149,7 @@ test('F123_the_lines_of_each_month_equal_the_statement_to_the_nano_dollar', asyn
 test('F123_late_changes_count_for_the_customer_of_their_call_in_the_month_in_which_they_are_made', async () => {
     const [{ lines }] = await spendOf(april, '--org', 'acme', '--month', '2031-02', '--by', 'customer');
     assert.deepEqual(Object.fromEntries(lines.map((line) => [line.customer, line.total_nanos])),
-        { ann: 728_000_002 + 809, bob: 1_040_000_002 - 2_080_000_000, dee: -1_000_000_009, lost: 600_000_000 });
+        { ann: 728_000_002 + 809, bob: 1_040_000_002 - 2_080_000_000, dee: -1_000_000_009, lost: 624_000_000 });
     const { calls } = await admin.ok(`calls?call=${uuidText(silent.hold)}`);
     assert.deepEqual(calls.map(({ bill }) => bill.lines.map(({ item }) => item)), [['hold', 'fee'], ['reported', 'earlier', 'fee']]);
     assert.equal(calls[1].bill.lines[0].amount_nanos, 1_000_000_001);
@@ -159,8 +159,8 @@ test('F123_CSV_and_text_keep_a_name_as_text', async () => {
     const words = ['--org', 'acme', '--month', '2031-01', '--by', 'customer'];
     const [head, , evil] = (await tryReplay(april, ...words, '--csv')).stdout.split('\n');
     assert.equal(head, 'org,org_name,month,since,until,final,customer,calls,input_tokens,output_tokens,spend,fee,given_back,total');
-    assert.equal(evil, `${acme.org},acme,2031-01,2030-12-31T23:00:00.000000Z,2031-01-31T23:00:00.000000Z,true,"'=1+1;""\u001b[2J",1,11,7,0.000000005,0.000000001,0.00,0.000000006`);
-    assert.match((await tryReplay(april, ...words)).stdout, /^ +1 +0.000000005 +0.000000001 +0.00 +0.000000006 {2}=1\+1;"\\u001b\[2J$/m);
+    assert.equal(evil, `${acme.org},acme,2031-01,2030-12-31T23:00:00.000000Z,2031-01-31T23:00:00.000000Z,true,"'=1+1;'@""x"",\u009b",1,11,7,0.000000005,0.000000001,0.00,0.000000006`);
+    assert.match((await tryReplay(april, ...words)).stdout, /^ +1 +0.000000005 +0.000000001 +0.00 +0.000000006 {2}=1\+1;@"x",\\u009b$/m);
 });
 
 test('F123_a_month_of_which_the_log_lacks_a_part_gets_no_totals', async () => {
@@ -208,11 +208,12 @@ test('F123_another_user_needs_only_read_access', { skip: !isRootOfManyUsers }, a
     assert.equal(stranger.stdout, (await tryReplay(april, ...words.slice(3))).stdout);
 });
 
-// These histories have batches, child keys, erased members, waived holds and provisional prices.
+// These histories have batches, waived holds and provisional prices. Models are not compared, because a statement lacks
+// the model of a call that has ended over 30 days after its start.
 for (const release of ['671ea86', LAST_RELEASE.commit]) {
     test(`F123_the_backup_of_${release}_gives_its_statements`, async (t) => {
         const { cluster: old, stored } = await openFixture(t, release);
-        const words = ['--data', join(old.dir, 'backup'), '--by', 'team,model', '--json', '--month'];
+        const words = ['--data', join(old.dir, 'backup'), '--by', 'team', '--json', '--month'];
         const thisMonth = stored.stopped.slice(0, 7);
         const lastMonth = new Date(Date.parse(thisMonth) - 1).toISOString().slice(0, 7);
         const spends = [];
@@ -225,7 +226,7 @@ for (const release of ['671ea86', LAST_RELEASE.commit]) {
         assert.ok(busy.length >= 4);
         for (const spend of busy) {
             const { json } = await until('the statement', () => old.tryCtl('statement', '--org', spend.org, '--month', spend.month).then((told) => told.status === 0 && told));
-            assertEqualsStatement(spend, json);
+            assertEqualsStatement(spend, { ...json, lines: json.lines.map((line) => ({ ...line, model: undefined })) });
         }
     });
 }

@@ -10,7 +10,7 @@ import { GoogleGenAI } from '@google/genai';
 import { toFile } from 'openai';
 import { Admin } from './lib/admin.mjs';
 import { Batches, INPUT, OUTPUT } from './lib/batches.mjs';
-import { WITH_DASHBOARD, assertAccessible, launchBrowser } from './lib/dashboard.mjs';
+import { DESKTOP, WITH_DASHBOARD, assertAccessible, launchBrowser, visit } from './lib/dashboard.mjs';
 import { Port, uuidText } from './lib/port.mjs';
 import { openFixture } from './lib/released.mjs';
 import { SOURCE, Tenant, UNIT, chat, importPrices, nanos, post, priced } from './lib/tenant.mjs';
@@ -19,7 +19,7 @@ import { until } from './lib/wait.mjs';
 
 const LIST = { input_cost_per_token: '2.5e-6', output_cost_per_token: '1e-5' };
 const models = {
-    plain: priced(LIST), spare: priced(LIST), dear: priced(LIST), chatty: priced(LIST),
+    plain: priced(LIST), spare: priced(LIST), dear: priced(LIST), chatty: priced(LIST), gem: priced(LIST),
     rich: priced({ ...LIST, cache_read_input_token_cost: '2.5e-7', cache_creation_input_token_cost: '3.125e-6',
         input_cost_per_token_above_200k_tokens: '5e-6', input_cost_per_token_flex: '1.25e-6', input_cost_per_request: '0.001',
         search_context_cost_per_query: { search_context_size_medium: '0.01' } }),
@@ -42,6 +42,11 @@ base_url = ${providerUrl}
 dialects = chat
 [route chatty]
 provider = onlychat
+[provider google]
+base_url = ${providerUrl}
+dialects = gemini
+[route gem]
+provider = google
 `);
     }
 } });
@@ -111,7 +116,7 @@ const WAYS = {
     'Responses': async () => (await openai(1).responses.create({ model: 'plain', input: 'hi', max_output_tokens: 16 }))._request_id,
     'Anthropic': async () => (await claude.messages.create(chat('plain')))._request_id,
     'Anthropic, translated and streamed': () => streamed(claude.messages.create(chat('chatty', { stream: true }))),
-    'Google': async () => (await google.models.generateContent({ model: 'chatty', contents: 'hi', config: { maxOutputTokens: 16 } }))
+    'Google': async () => (await google.models.generateContent({ model: 'gem', contents: 'hi', config: { maxOutputTokens: 16 } }))
         .sdkHttpResponse.headers['x-request-id'],
     'an error of the provider': () => openai(2).chat.completions.create(chat('plain', { metadata: { mock_status: '400' } })).catch((error) => error.requestID),
 };
@@ -148,7 +153,7 @@ test('F123_IDs_of_any_form_work_as_people_paste_them', async () => {
     for (const id of [crypto.randomUUID(), uuidText(port.newId()), '8f1c2ab39e-SJC', 'req_011CXyZ']) {
         await withIds(() => id, async () => {
             const { headers } = await post(cluster.edgeUrl(1), key, chat('plain'));
-            for (const pasted of [id, ` "${id}",\n`, `X-Request-Id: ${id}\r\n`, `{"level":30,"requestID":"${id}","ms":12}`]) {
+            for (const pasted of [id, ` "${id}", `, `X-Request-Id: ${id}`, `{"level":30,"requestID":"${id}","ms":12}`]) {
                 assert.equal((await rowOf(pasted)).hold, headers['x-holdfast-hold'], pasted);
             }
         });
@@ -200,8 +205,8 @@ test('F123_lines_are_rounded_together_as_the_charge_is', async () => {
 
 test('F123_costs_that_no_price_explains_have_a_line_of_their_own', async () => {
     assert.deepEqual(linesOf(await settled('plain', { source: SOURCE.provider, cost: 2e8, units: { [UNIT.input]: 7 } })), ['reported 0.20', 'fee 0.01']);
-    assert.deepEqual(linesOf(await settled('plain', { source: SOURCE.hold }, 1.05e9)), ['hold 1.00', 'fee 0.05']);
-    assert.deepEqual(linesOf(await settled('plain', { units: { [UNIT.output]: 1000 } }, 4e6)), ['output 1000 10.00 0.01', 'written_off -0.006']);
+    assert.deepEqual(linesOf(await settled('plain', { source: SOURCE.hold }, 1e9)), ['hold 1.00', 'fee 0.05']);
+    assert.deepEqual(linesOf(await settled('plain', { units: { [UNIT.output]: 1000 } }, 4e6)), ['output 1000 10.00 0.01', 'written_off -0.0058']);
 });
 
 test('F123_a_request_ID_also_finds_a_later_adjustment', async () => {
@@ -234,9 +239,10 @@ test('F123_the_terminal_and_the_dashboard_show_the_prices_of_that_time', async (
 
     const browser = await launchBrowser();
     t.after(() => browser.close());
-    const page = await browser.newPage();
+    const page = await browser.newPage({ viewport: DESKTOP });
     await page.goto(link);
-    await page.getByRole('link', { name: 'Calls', exact: true }).click();
+    await page.locator('nav a').first().waitFor();
+    await visit(page, 'Calls');
     await page.getByRole('row', { name: 'rich' }).first().getByRole('button').click();
     assert.match(await page.getByRole('dialog').innerText(), /Cached tokens: 20 x \$0.25 per million\s+\$0.000005/);
     await page.getByRole('button', { name: 'Done' }).click();

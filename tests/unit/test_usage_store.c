@@ -702,6 +702,7 @@ static void F123_request_ids_are_found_in_runs_until_their_calls_are_deleted(voi
 {
     (void)state;
     enum { AT_ONCE = USAGE_RUN_ENTRIES / 4, CALLS = 9 * AT_ONCE };
+    call.hold = &(struct proto_uuid){{0}}; /* Calls with one hold would be found together. */
     for (unsigned i = 1; i <= CALLS; i++) {
         settle.body.settle.request = request_of(i);
         tell(PROTO_EVENT_SETTLED, &settle, i);

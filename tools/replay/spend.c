@@ -64,8 +64,9 @@ static bool needs_names(const struct replay_options *o)
 /* Returns false if the call is not known. The names are valid until the next call. */
 static bool recall_names(struct usage_db *db, const struct usage_fact *f, struct usage_who *who)
 {
-    sqlite3_stmt *row = USAGE_SQL(db, "SELECT customer, model FROM names WHERE hold = ? AND org = ?",
-                                  USAGE_BYTES(f->hold.b, sizeof f->hold.b), USAGE_ORG(&f->org));
+    sqlite3_stmt *row =
+        USAGE_SQL(db, "SELECT customer, model FROM names WHERE hold = ? AND org = ?",
+                  USAGE_BYTES(f->hold.b, sizeof f->hold.b), USAGE_ORG(&f->org));
     if (!usage_db_row(db, row))
         return false;
     USAGE_NAME(who, customer) = usage_db_bytes(row, 0);
@@ -164,12 +165,12 @@ void spend_note(struct replay *r, const struct core_call *call)
 
 static struct spend_sum sum_at(sqlite3_stmt *row)
 {
-    return (struct spend_sum){
-        .calls = sqlite3_column_int64(row, 0),
-        .input_tokens = sqlite3_column_int64(row, 1),
-        .output_tokens = sqlite3_column_int64(row, 2),
-        .charges = {sqlite3_column_int64(row, 3), sqlite3_column_int64(row, 4),
-                    sqlite3_column_int64(row, 5)}};
+    return (struct spend_sum){.calls = sqlite3_column_int64(row, 0),
+                              .input_tokens = sqlite3_column_int64(row, 1),
+                              .output_tokens = sqlite3_column_int64(row, 2),
+                              .charges = {sqlite3_column_int64(row, 3),
+                                          sqlite3_column_int64(row, 4),
+                                          sqlite3_column_int64(row, 5)}};
 }
 
 void spend_read(struct replay *r, const struct spend_period *period, spend_on_line *on_line)
@@ -240,12 +241,13 @@ static bool check_start(struct replay *r, const struct spend_period *p)
 {
     const struct core_position *start = &r->facts.start;
     if (start->index > 0 && p->span.start_us <= r->start_latest_us)
-        return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
-                           "no totals: the period of '%s' begins at %s, but the audit skips entries "
-                           "with times up to %s. Give --from-backup an earlier backup, or leave it "
-                           "out",
-                           p->book->name, proto_timestamp(p->span.start_us).text,
-                           proto_timestamp(r->start_latest_us).text);
+        return REPLAY_FAIL(
+            &r->verdict, REPLAY_UNUSABLE, 0,
+            "no totals: the period of '%s' begins at %s, but the audit skips entries "
+            "with times up to %s. Give --from-backup an earlier backup, or leave it "
+            "out",
+            p->book->name, proto_timestamp(p->span.start_us).text,
+            proto_timestamp(r->start_latest_us).text);
     if (r->facts.migrated > 0 && p->span.start_us <= r->usage.begins.time_us)
         return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
                            "no totals: the log does not itemise the calls up to its migration at "

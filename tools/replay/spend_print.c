@@ -49,7 +49,8 @@ static const char *remark_on(const struct replay *r, const struct spend_period *
 
 /* ---- text ---- */
 
-/* Anybody with a key can name a customer, so no control character reaches a terminal. */
+/* The ledger refuses names with ASCII's control characters, but a terminal also obeys those from
+ * U+0080 to U+009F. */
 static struct escaped printable(struct proto_str s)
 {
     struct escaped out;
@@ -58,8 +59,6 @@ static struct escaped printable(struct proto_str s)
         const uint8_t c = (uint8_t)s.p[i];
         if (c == 0xc2 && i + 1 < s.n && (uint8_t)s.p[i + 1] < 0xa0)
             proto_text_printf(&t, "\\u%04x", (uint8_t)s.p[++i]);
-        else if (c < ' ' || c == 0x7f)
-            proto_text_printf(&t, "\\u%04x", c);
         else
             proto_text_printf(&t, "%c", c);
     }
@@ -212,8 +211,8 @@ static void write_line(const struct replay *r, const struct spend_period *p,
         (void)printf("%" PRIu32 ",", line->number);
     if (r->o->by_model)
         write_cell(line->model);
-    (void)printf("%" PRId64 ",%" PRId64 ",%" PRId64 ",%s,%s,%s,%s\n", sum->calls,
-                 sum->input_tokens, sum->output_tokens, proto_dollars(sum->charges.spend).text,
+    (void)printf("%" PRId64 ",%" PRId64 ",%" PRId64 ",%s,%s,%s,%s\n", sum->calls, sum->input_tokens,
+                 sum->output_tokens, proto_dollars(sum->charges.spend).text,
                  proto_dollars(sum->charges.fee).text, proto_dollars(sum->charges.given_back).text,
                  proto_dollars(spend_net(sum)).text);
 }

@@ -15,8 +15,8 @@ struct exchange_head {
     /* The head's request ID (request_id.h) was the provider's with this hash, or this hold's. */
     uint64_t request;
     struct proto_uuid hold;
-    bool hides_status;   /* x->error would have had a status of its own (late_answer.h), */
-    bool may_retry;      /* ... after which a client may repeat the call */
+    bool hides_status; /* x->error would have had a status of its own (late_answer.h), */
+    bool may_retry;    /* ... after which a client may repeat the call */
     char type[EXCHANGE_WORD_BYTES], code[EXCHANGE_WORD_BYTES]; /* of a provider's error there */
     /* The ends that the client has not got from the running try. */
     struct exchange_withheld {

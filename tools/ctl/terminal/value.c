@@ -19,8 +19,9 @@ enum {
 static const char chosen_texts[] = "name label key team team_name customer user agent session env "
                                    "model who reason reference text";
 /* These numbers get thousands separators. Others may be ids, which users copy. */
-static const char counts[] = "calls errors refused tokens tokens_in tokens_out in out rpm tpm "
-                             "max_rpm max_tpm max_input max_output stored_bytes max_stored_bytes";
+static const char counts[] = "calls errors refused tokens tokens_in tokens_out in cached out rpm "
+                             "tpm max_rpm max_tpm max_input max_output stored_bytes "
+                             "max_stored_bytes";
 
 /* ---- names of fields ---- */
 
