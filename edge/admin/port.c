@@ -43,19 +43,27 @@ static void serve_import(struct admin_call *c)
     admin_operation_run(c);
 }
 
-static void on_known(struct admin_call *c, const struct ledger_answer *a)
+/* The description is built once, because anybody may ask for it. NULL: there was no memory. */
+static char *description;
+
+static void build_description(void)
 {
-    (void)a;
-    c->out = admin_openapi(c->doc);
-    admin_call_reply(c, 200);
+    yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
+    if (doc != NULL)
+        description = yyjson_mut_val_write(admin_openapi(doc), 0, NULL);
+    yyjson_mut_doc_free(doc);
 }
 
-/* It is no secret, but too much work to do for strangers. */
-static void serve_operations(struct admin_call *c)
+static void serve_description(struct admin_call *c)
 {
-    c->query.head.kind = PROTO_QUERY_whoami;
-    if (admin_credential_read(c))
-        admin_call_ask(c, on_known);
+    static uv_once_t once = UV_ONCE_INIT;
+    uv_once(&once, build_description);
+    if (description == NULL) {
+        admin_call_fail(c, 503, "memory", "there was no memory for the description");
+        return;
+    }
+    c->out = yyjson_mut_raw(c->doc, description);
+    admin_call_reply(c, 200);
 }
 
 static struct admin_route find_route(struct admin_call *c, const char *path)
@@ -71,7 +79,8 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
         {ADMIN_IMPORT_PATH, "POST", serve_import},
         {"/admin/v1/ca", "GET", serve_ca},
         {"/admin/v1/cluster", "GET", admin_cluster_serve},
-        {"/admin/v1/operations", "GET", serve_operations},
+        {"/admin/v1/openapi.json", "GET", serve_description},
+        {"/admin/v1/operations", "GET", serve_description},
         {"/admin/v1/uuid", "GET", serve_uuid},
         {ADMIN_HEADS_PATH, "GET", admin_heads_serve},
     };
@@ -143,7 +152,7 @@ static void on_request(void *context, struct http_request *req)
     const struct admin_route route = find_route(c, http_request_path(req));
     c->method = route.method;
     if (route.serve == NULL)
-        admin_call_fail(c, 404, "unknown_path", "no such path: GET /admin/v1/operations lists all");
+        admin_call_fail(c, 404, "unknown_path", "no such path: GET /admin/v1/openapi.json lists all");
     else if (strcmp(route.method, http_request_method_name(req)) != 0)
         admin_call_fail(c, 405, "wrong_method", "this path takes %s", route.method);
     else if (!admin_share_of_sender(c))

@@ -7,7 +7,6 @@
 #include <stddef.h>
 
 /* clang-format off */
-#define MAYBE_TEXT(name) "'" name "':{'type':['string','null']}"
 #define MAYBE_OBJECT(name, properties) \
     "'" name "':{'type':['object','null'],'properties':{" properties "}}"
 #define TEXTS(name) "'" name "':{'type':'array','items':{'type':'string'}}"

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 
 #define TEXT(name) "'" name "':{'type':'string'}"
+#define MAYBE_TEXT(name) "'" name "':{'type':['string','null']}"
 #define SWITCH(name) "'" name "':{'type':'boolean'}"
 #define COUNT(name) "'" name "':{'type':'integer'}"
 #define OBJECT(required, properties)                                                               \
@@ -20,7 +21,8 @@ struct route {
     bool signed_in;            /* The route needs a credential. */
 };
 
-/* A row of zeros ends the table. */
+/* A row of zeros ends each table. */
+extern const struct route admin_openapi_routes[];
 extern const struct route admin_openapi_providers[];
 
 #endif

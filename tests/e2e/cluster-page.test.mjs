@@ -7,6 +7,7 @@ import { join as path } from 'node:path';
 import test, { after } from 'node:test';
 import Ajv2020 from 'ajv/dist/2020.js';
 import { Cluster } from './lib/cluster.mjs';
+import { answerSchema } from './lib/described.mjs';
 import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, pageTitles, titled, visit } from './lib/dashboard.mjs';
 import { join } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
@@ -74,7 +75,7 @@ test('F87 the page, the route and status agree on a backup and its audit', async
         assert.deepEqual(answer[field], status[field], field);
     }
     assert.deepEqual(status.nodes.map(({ backup, audit }) => `${backup} ${audit}`), ['ok clean', 'off none', 'off none']);
-    const { schema } = (await owner.ok('operations')).paths['/admin/v1/cluster'].get.responses[200].content['application/json'];
+    const schema = answerSchema(await owner.ok('openapi.json'), 'cluster');
     const ajv = new Ajv2020({ strict: false });
     assert.ok(ajv.validate({ ...schema, additionalProperties: false }, answer), ajv.errorsText());
 

@@ -67,7 +67,6 @@ const RIGHTS = [
     [EVERYBODY, ['heads']],
     [['operator token'], ['head_close']],
     [KNOWN, ['whoami', 'price/active', 'provider/models'], NO_CHILD_OVER_HTTP],
-    [KNOWN, ['operations']],
     [KNOWN.filter((name) => name !== 'child key'), ['repeat']],
     [[...MANAGERS, 'member', 'viewer', 'providers service'], ['repeat_end']],
     [EVERYBODY, ['prices'], { http: { may: KNOWN, ...NO_CHILD_OVER_HTTP.http } }],
@@ -162,7 +161,7 @@ const RIGHTS = [
     [['invitation'], ['invite_accept'], { http: { but: { UNAUTHENTICATED: [...CALLERS, ...TOKENS] } } }],
     [['invitation'], ['invite/show'], { but: { UNAUTHENTICATED: KNOWN.filter((name) => name !== 'invitation') } }],
     [['people service'], ['link_ask', 'password_use', 'sso_use', 'org_found', 'vault_check']],
-    [['nothing'], ['uuid', 'ca', 'sign-in/methods', 'sign-in/password', 'sign-in/link', 'sign-up/ask', 'sign-up/show', 'sign-up/finish',
+    [['nothing'], ['openapi.json', 'operations', 'uuid', 'ca', 'sign-in/methods', 'sign-in/password', 'sign-in/link', 'sign-up/ask', 'sign-up/show', 'sign-up/finish',
         'sso/start', 'sso/finish'], OPEN],
 
     // Calls and alerts. To end a hold, its token is enough
@@ -233,7 +232,7 @@ function client(text) {
 const document = await client(foreign.cred.owner).ok('operations');
 const operationOf = (route) => document.paths[`/admin/v1/${route}`];
 const inTable = (route) => Object.values(operationOf(route) ?? {}).some((one) => one['x-roles'] && one.responses[200].content);
-const besideTable = globSync(join(root, 'edge/**/*.c')).flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/"\/admin\/v1\/([\w/-]+)",\s*"([A-Z]+)"/g)]);
+const besideTable = globSync(join(root, 'edge/**/*.c')).flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/"\/admin\/v1\/([\w/.-]+)",\s*"([A-Z]+)"/g)]);
 /** Of every route that the edge describes or serves. */
 const methods = new Map([
     ...Object.entries(document.paths).map(([path, { post }]) => [path.slice('/admin/v1/'.length), post ? 'POST' : 'GET']),

@@ -5,6 +5,7 @@ import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import test, { after } from 'node:test';
 import Ajv2020 from 'ajv/dist/2020.js';
 import { Admin } from './lib/admin.mjs';
+import { answerSchema } from './lib/described.mjs';
 import { join as joinOrg } from './lib/people.mjs';
 import { Port, credential } from './lib/port.mjs';
 import { run } from './lib/process.mjs';
@@ -92,10 +93,10 @@ test('a fallback gets calls only when the first target fails, and the list shows
     assert.deepEqual(list.routes.map(({ model, targets }) => [model, ...targets.map((one) => `${one.provider} ${one.price_row} ${one.state}`)]),
         [['*', 'a * ok', 'b * failing'], ['flat', 'b other failing', 'a flat ok'], ['free', 'b null failing']]);
 
-    const { paths } = await new Admin(site.editor.url).bearer(site.apiKey).ok('operations');
+    const description = await new Admin(site.editor.url).ok('openapi.json');
     const ajv = new Ajv2020({ strict: false });
     for (const [verb, answer] of Object.entries({ list, add: tried, presets: await site.editor.ok('provider/presets') })) {
-        const { schema } = Object.values(paths[`/admin/v1/provider/${verb}`])[0].responses[200].content['application/json'];
+        const schema = answerSchema(description, `provider/${verb}`);
         assert.ok(ajv.validate({ ...schema, additionalProperties: false }, answer), ajv.errorsText());
     }
     const removed = await site.change('remove', { name: 'b' });

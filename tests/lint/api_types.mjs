@@ -3,17 +3,12 @@
 import { text } from 'node:stream/consumers';
 import openapiTS, { astToString } from 'openapi-typescript';
 
-function adapt(key, value) {
-    if (key === 'required' && value.length === 0) { // an empty list would make all fields optional
-        return undefined;
+// The description requires only the fields that every response has. The dashboard knows what it asked for, so it takes
+// all fields of a response or a row as present.
+const description = JSON.parse(await text(process.stdin), (key, value) => (key === 'required' && value.length === 0 ? undefined : value));
+for (const [name, schema] of Object.entries(description.components.schemas)) {
+    if (/(Response|Row)$/.test(name)) {
+        delete (schema.allOf?.[1] ?? schema).required;
     }
-    if (value?.$ref && value.properties) { // openapi-typescript ignores what stands beside a $ref
-        const { $ref, ...own } = value;
-        return { allOf: [{ $ref }, { required: Object.keys(own.properties), ...own }] };
-    }
-    return value;
 }
-
-// Few answers say which of their fields are required.
-const types = await openapiTS(JSON.parse(await text(process.stdin), adapt), { propertiesRequiredByDefault: true });
-process.stdout.write(astToString(types));
+process.stdout.write(astToString(await openapiTS(description, { propertiesRequiredByDefault: true })));

@@ -12,6 +12,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { namedKeys, numericKeys } from './config-keys.mjs';
 import { code, constant, spoken } from './constants.mjs';
+import { answerSchema } from './described.mjs';
 import { eventsOf } from './log-events.mjs';
 import { manOf } from './man.mjs';
 import { program, root } from './place.mjs';
@@ -238,11 +239,13 @@ function fieldRows(one) {
 }
 
 /** The section of one path. It only names its common fields. */
-function pathBlocks(one, common) {
-    const rows = fieldRows(one), answer = schemaOf(one.responses[200]);
+function pathBlocks(description, one, common) {
+    const rows = fieldRows(one), whole = answerSchema(description, one.path.replace('/admin/v1/', ''));
+    const answer = whole.allOf ? whole.allOf[1] ?? {} : whole; // The first part is the receipt.
     const named = rows.filter((row) => isAmong(common, row)).map(([field]) => field);
     const names = ({ properties }) => quoted(Object.keys(properties).filter((name) => !name.endsWith('_nanos')));
-    const lists = Object.entries(answer.properties ?? {}).filter(([, schema]) => schema.items?.properties);
+    const isShared = (name) => ['notices', 'names', 'effects'].includes(name) || (name === 'changes' && 'effects' in answer.properties);
+    const lists = Object.entries(answer.properties ?? {}).filter(([name, schema]) => schema.items?.properties && !isShared(name));
     return [
         `## ${one.method} ${one.path.replace('/admin/v1/', '')}`,
         prose(one.summary),
@@ -254,9 +257,9 @@ function pathBlocks(one, common) {
 }
 
 export function adminPaths(page) {
-    const operations = operationsOf(document('admin-openapi.json'));
+    const description = document('admin-openapi.json'), operations = operationsOf(description);
     const common = commonRows(operations.flatMap(fieldRows));
-    return withBlocks(page, 'paths', ['## Common fields', fieldTable(common), ...operations.flatMap((one) => pathBlocks(one, common))]);
+    return withBlocks(page, 'paths', ['## Common fields', fieldTable(common), ...operations.flatMap((one) => pathBlocks(description, one, common))]);
 }
 
 // --- log events and alert rules ---

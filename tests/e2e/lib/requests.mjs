@@ -383,8 +383,9 @@ export const REQUESTS = {
 
     ...Object.fromEntries(['terminal/show', 'terminal/confirm'].map((route) => [route, { route, noOrg: true, http: { ticket: 'none' }, gets: 'grant_unknown' }])),
 
-    operations: list('operations', { noOrg: true }),
     ...Object.fromEntries(Object.entries({
+        'openapi.json': [],
+        'operations': [],
         'uuid': [],
         'ca': [],
         'sign-in/methods': [],
