@@ -17,6 +17,8 @@ bool gather_belongs(const struct proto_item_row *first, const struct proto_item_
 {
     if (gather_is_old(first) || gather_is_old(r))
         return gather_is_old(first) && gather_is_old(r);
+    if (r->channel_kind == PROTO_CHANNEL_webhook)
+        return r->attempts == first->attempts && (r->attempts == 0 || r->due_us == first->due_us);
     const bool refuses_names = r->kind == PROTO_ALERT_refusal && r->subject == 0;
     return (r->kind == PROTO_ALERT_budget || r->kind == PROTO_ALERT_forecast || refuses_names) &&
            r->kind == first->kind && r->budget == first->budget && r->attempts == first->attempts;
@@ -24,7 +26,8 @@ bool gather_belongs(const struct proto_item_row *first, const struct proto_item_
 
 bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, uint64_t now_ms)
 {
-    if (r->kind != PROTO_ALERT_budget || r->attempts > 0 || gather_is_old(r))
+    if (r->kind != PROTO_ALERT_budget || r->channel_kind == PROTO_CHANNEL_webhook ||
+        r->attempts > 0 || gather_is_old(r))
         return false;
     for (unsigned i = 0; i < GATHER_TOLD_MAX; i++) {
         const struct gather_told *t = &g->told[i];
@@ -45,7 +48,7 @@ bool gather_backlog(void *parcel, const struct proto_item_row *r)
 
 void gather_note_sent(struct gather *g, const struct proto_item_row *first, uint64_t now_ms)
 {
-    if (first->kind != PROTO_ALERT_budget)
+    if (first->kind != PROTO_ALERT_budget || first->channel_kind == PROTO_CHANNEL_webhook)
         return;
     g->told[g->next] = (struct gather_told){first->org,    first->channel, first->owner,
                                             first->budget, first->percent, now_ms + QUIET_MS};

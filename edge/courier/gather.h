@@ -3,8 +3,10 @@
  * It sends them to channels, which are destinations such as a webhook or an email address. These
  * functions decide which alerts are combined into one message, so that a channel is not flooded.
  *
- * - After a message about a budget, further alerts about that budget wait for a minute and are
- *   combined. An alert that reports a higher percentage of the budget does not wait.
+ * - After a message to people about a budget, further alerts about that budget wait for a minute and
+ *   are combined. An alert that reports a higher percentage of the budget does not wait.
+ * - A webhook waits for nothing, and carries all new alerts of one share that fit (parcel_add). The
+ *   alerts of a failed message are due at the same moment, so its retry has the same alerts and ID.
  * - An alert is old if it is still undelivered after ten minutes, for example after an outage. A
  *   channel's old alerts of one share are combined, even those whose next retry is not yet due.
  */

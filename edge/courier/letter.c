@@ -559,7 +559,7 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
     else if (r->last)
         letter_fact(n, "Note",
                     "The daily limit is reached. Until midnight UTC, further alerts like this one "
-                    "are dropped: they are neither sent nor listed.");
+                    "are not sent here.");
 }
 
 static const char *why_mailed(const struct proto_item_row *r)

@@ -7,6 +7,7 @@
 #include "proto/base/clock.h"
 #include "proto/rules/alert_share.h"
 #include "proto/rules/budget.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -53,11 +54,26 @@ static int make_room(struct parcel *p)
     return 0;
 }
 
+static int count_in_webhook(struct parcel *p, const struct proto_item_row *r)
+{
+    if (p->n == PROTO_WEBHOOK_ALERTS)
+        return -ENOBUFS;
+    char *alone = format_webhook(r, 1, &r->org, proto_uuid_string(&r->org).text);
+    if (alone == NULL)
+        return -ENOMEM;
+    /* A member's address is still sealed. It will appear twice, and escapes can double it. */
+    p->body_bytes += strlen(alone) + (size_t)4 * r->address.n;
+    free(alone);
+    return p->body_bytes > PROTO_WEBHOOK_BYTES ? -ENOBUFS : 0;
+}
+
 int parcel_add(struct parcel *p, const struct proto_item_row *r, bool due)
 {
     uint8_t encoded[ROW_MAX];
     struct proto_writer w = proto_writer_over(encoded, sizeof encoded);
     int rc = make_room(p);
+    if (rc == 0 && r->channel_kind == PROTO_CHANNEL_webhook)
+        rc = count_in_webhook(p, r);
     if (rc < 0)
         return rc;
     proto_item_row_put(&w, r);
@@ -108,6 +124,7 @@ void parcel_empty(struct parcel *p)
 {
     while (p->n > 0)
         free(p->items[--p->n].bytes);
+    p->body_bytes = 0;
 }
 
 static void hang_up(struct parcel *p)

@@ -45,6 +45,7 @@ struct parcel {
     uint64_t turn;                   /* see turns.h */
     enum parcel_state state;
     unsigned n, room;
+    size_t body_bytes;           /* of a webhook: the most that its rows can take */
     struct proto_item_row *rows; /* by their items' numbers */
     struct parcel_item *items;
     unsigned reported, reporting; /* rows that the ledger has heard of, and will have */

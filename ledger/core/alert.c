@@ -56,7 +56,26 @@ bool core_alert_has_room_for_mail(struct core_machine *m, const struct proto_uui
            org->alerts_today < CORE_MAIL_ALERTS_MAX;
 }
 
-enum room { NO_ROOM, ROOM, LAST_ROOM };
+enum room { NO_ROOM, ROOM, LAST_ROOM, WEBHOOK_ROOM };
+
+static bool takes(const struct core_channel *c, enum room room)
+{
+    return c->confirmed && (room != WEBHOOK_ROOM || c->kind == PROTO_CHANNEL_webhook);
+}
+
+static bool has_channel(struct core_machine *m, const struct proto_uuid *org_id,
+                        const struct core_org *org, enum room room)
+{
+    const struct core_channel *c;
+    for (uint32_t i = org->first_channel; i != 0; i = c->next) {
+        c = core_get_numbered(m, CORE_TABLE_channel, org_id, i);
+        if (!c)
+            return false;
+        if (takes(c, room))
+            return true;
+    }
+    return false;
+}
 
 /* Counts the alert in the one limit that an org has below PROTO_LEVEL_ALERT_SHARES. */
 static enum room count_in_org(struct core_machine *m, const struct proto_uuid *org_id,
@@ -70,6 +89,14 @@ static enum room count_in_org(struct core_machine *m, const struct proto_uuid *o
     return org->alerts_today == CORE_ALERTS_MAX ? LAST_ROOM : ROOM;
 }
 
+static bool has_webhook_room(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_org *org, const struct core_alert *a, uint32_t used)
+{
+    const bool is_of_budget = a->kind == PROTO_ALERT_budget || a->kind == PROTO_ALERT_forecast;
+    return is_of_budget && used / CORE_WEBHOOK_ALERTS_PER_KEY < org->live_keys &&
+           has_channel(m, org_id, org, WEBHOOK_ROOM);
+}
+
 static enum room count_in_share(struct core_machine *m, const struct proto_uuid *org_id,
                                 const struct core_org *org, const struct core_alert *a)
 {
@@ -77,36 +104,39 @@ static enum room count_in_share(struct core_machine *m, const struct proto_uuid 
     const bool is_only_mailed = a->kind == PROTO_ALERT_own_budget ||
                                 a->kind == PROTO_ALERT_refusal || a->kind == PROTO_ALERT_raised;
     const uint32_t most = is_only_mailed ? CORE_MAIL_ALERTS_MAX : CORE_ALERTS_MAX;
-    if (core_share_alerts(m, org_id, share, core_now_us(m)) >= most || org->alerts == UINT32_MAX) {
+    const uint32_t used = core_share_alerts(m, org_id, share, core_now_us(m));
+    if ((used >= most && !has_webhook_room(m, org_id, org, a, used)) || org->alerts == UINT32_MAX) {
         if (a->kind != PROTO_ALERT_test) /* The command that asks for a test is refused. */
             core_share_note_drop(m, org_id, share, CORE_DROP_DAILY_LIMIT);
         return NO_ROOM;
     }
     const uint32_t today = core_share_count_alert(m, org_id, share);
+    if (used >= most)
+        return WEBHOOK_ROOM;
     /* Troubles are not dropped: they wait for the next day. */
     return today == CORE_ALERTS_MAX && share != PROTO_SHARE_CLUSTER ? LAST_ROOM : ROOM;
 }
 
 static void send(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
-                 uint32_t only)
+                 uint32_t only, enum room room)
 {
     const struct core_channel *c;
     for (uint32_t i = org->first_channel; i != 0; i = c->next) {
         c = core_get_numbered(m, CORE_TABLE_channel, org_id, i);
         if (!c)
             return;
-        if (only != 0 ? i == only : c->confirmed)
+        if (only != 0 ? i == only : takes(c, room))
             core_outbox_add(m, org_id, org, org->alerts, i);
     }
 }
 
-static bool store(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
-                  const struct core_alert *a)
+static enum room store(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_alert *a)
 {
     const enum room room =
         core_has_shares(m) ? count_in_share(m, org_id, org, a) : count_in_org(m, org_id, org, a);
     if (room == NO_ROOM)
-        return false;
+        return room;
     org->alerts++;
     m->group.alerts++;
     core_touch(m, org);
@@ -118,7 +148,7 @@ static bool store(struct core_machine *m, const struct proto_uuid *org_id, struc
     stored->keep_until_us = m->at.clock_us + CORE_ALERT_KEEP_US;
     if (room == LAST_ROOM)
         stored->last = true;
-    return true;
+    return room;
 }
 
 /* Mails the org's latest alert. `told` is a user who gets it already, or 0. */
@@ -140,11 +170,12 @@ static void mail_leads(struct core_machine *m, const struct proto_uuid *org_id,
 bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       const struct core_alert *a, uint32_t channel)
 {
-    if (!store(m, org_id, org, a))
+    const enum room room = store(m, org_id, org, a);
+    if (room == NO_ROOM)
         return false;
-    send(m, org_id, org, channel);
+    send(m, org_id, org, channel, room);
     const bool has_own_mail = org->refusal_mail && a->kind == PROTO_ALERT_budget && a->refused;
-    if (!has_own_mail)
+    if (!has_own_mail && room != WEBHOOK_ROOM)
         mail_leads(m, org_id, org, a, 0);
     return true;
 }
@@ -169,35 +200,21 @@ static void mail_member_and_leads(struct core_machine *m, const struct proto_uui
     mail_leads(m, org_id, org, a, member);
 }
 
-static bool has_confirmed_channel(struct core_machine *m, const struct proto_uuid *org_id,
-                                  const struct core_org *org)
-{
-    const struct core_channel *c;
-    for (uint32_t i = org->first_channel; i != 0; i = c->next) {
-        c = core_get_numbered(m, CORE_TABLE_channel, org_id, i);
-        if (!c)
-            return false;
-        if (c->confirmed)
-            return true;
-    }
-    return false;
-}
-
 bool core_alert_refusal_is_sent(struct core_machine *m, const struct proto_uuid *org_id,
                                 const struct core_org *org, const struct core_alert *a)
 {
     return core_machine_level(m) >= PROTO_LEVEL_REFUSAL_ALERT && org->refusal_mail && a->refused &&
-           a->percent < CORE_REFUSED_FROM && has_confirmed_channel(m, org_id, org);
+           a->percent < CORE_REFUSED_FROM && has_channel(m, org_id, org, ROOM);
 }
 
 void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a)
 {
-    if (!store(m, org_id, org, a))
+    if (store(m, org_id, org, a) == NO_ROOM)
         return;
     mail_member_and_leads(m, org_id, org, a);
     if (core_alert_refusal_is_sent(m, org_id, org, a))
-        send(m, org_id, org, 0);
+        send(m, org_id, org, 0, ROOM);
 }
 
 void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
@@ -211,11 +228,11 @@ void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
             admins[n++] = user;
     const bool has_reader = n > 0 || member != 0 || core_alert_led_team(m, org_id, a) != 0;
     const bool is_sent = core_alert_refusal_is_sent(m, org_id, org, a);
-    if ((!has_reader && !is_sent) || !store(m, org_id, org, a))
+    if ((!has_reader && !is_sent) || store(m, org_id, org, a) == NO_ROOM)
         return;
     mail_member_and_leads(m, org_id, org, a);
     if (is_sent)
-        send(m, org_id, org, 0);
+        send(m, org_id, org, 0, ROOM);
     for (uint32_t i = 0; i < n; i++)
         core_outbox_add_for_owner(m, org_id, org, org->alerts, admins[i]);
 }

@@ -13,6 +13,9 @@
 enum { CORE_ALERTS_WITH_TROUBLES_MAX = 2000 };
 /* Alerts that are only mailed stop after so many alerts in a day. The rest is kept for the channels. */
 enum { CORE_MAIL_ALERTS_MAX = CORE_ALERTS_MAX / 2 };
+/* Customers' budgets cause many alerts that a program must not miss. So beyond CORE_ALERTS_MAX, the
+ * alerts about budgets still go to webhooks, until their share has this many a day for each key. */
+enum { CORE_WEBHOOK_ALERTS_PER_KEY = 3 };
 /* An alert is mailed to at most this many leads: those who joined first. */
 enum { CORE_LEADS_TOLD = 16 };
 

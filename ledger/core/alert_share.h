@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Counts what each share (proto/rules/alert_share.h) of an org has used, and what was dropped. A share has
- * its own CORE_ALERTS_MAX alerts a day. The outbox takes an item while the org has fewer than
- * CORE_ITEMS_MAX, and beyond that while the item's share has fewer than CORE_SHARE_ITEMS.
+ * its own CORE_ALERTS_MAX alerts a day, and more for webhooks (alert.h). The outbox takes an item
+ * while the org has fewer than CORE_ITEMS_MAX, and beyond that while the item's share has fewer
+ * than CORE_SHARE_ITEMS.
  *
  * Below PROTO_LEVEL_ALERT_SHARES, an org has no such record, and all its messages share the limits.
  */

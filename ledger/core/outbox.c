@@ -214,11 +214,11 @@ static uint32_t index_of(const struct core_outbox_ref *list, uint32_t n, uint64_
 
 /* Keeps the list sorted. If the queue or the list has no room, its last entry gives way. Returns
  * the new length. */
-static uint32_t insert(struct core_outbox_ref *list, uint32_t n, uint32_t most,
+static uint32_t insert(struct core_outbox_ref *list, uint32_t n, uint32_t most, uint32_t per_queue,
                        const struct core_outbox_ref *r)
 {
     const uint32_t at = index_of(list, n, rank_of(r));
-    uint32_t last = index_of(list, n, (uint64_t)r->place << 32) + CORE_DUE_PER_CHANNEL - 1;
+    uint32_t last = index_of(list, n, (uint64_t)r->place << 32) + per_queue - 1;
     if (last >= n || list[last].place != r->place)
         last = n < most ? n++ : n - 1;
     if (at <= last) {
@@ -228,8 +228,9 @@ static uint32_t insert(struct core_outbox_ref *list, uint32_t n, uint32_t most,
     return n;
 }
 
-uint32_t core_outbox_due(const struct core_machine *m, uint32_t after, struct core_outbox_ref *list,
-                         uint32_t most)
+/* Lists the due items of the queues whose places are above `after`, and at most `last`. */
+static uint32_t list_due(const struct core_machine *m, uint32_t after, uint32_t last,
+                         uint32_t per_queue, struct core_outbox_ref *list, uint32_t most)
 {
     /* The heap from its top: what is below an item is due later than it. */
     enum { DEPTH = 64 };
@@ -241,13 +242,25 @@ uint32_t core_outbox_due(const struct core_machine *m, uint32_t after, struct co
         if (o->deadline_us > m->at.clock_us)
             continue;
         const struct core_outbox_ref r = {o->org, (uint32_t)o->index, place_of(o)};
-        if (r.place > after)
-            n = insert(list, n, most, &r);
+        if (r.place > after && r.place <= last)
+            n = insert(list, n, most, per_queue, &r);
         for (uint32_t child = at * 2 + 2; child > at * 2; child--)
             if (child < q->n && todo_n < DEPTH)
                 todo[todo_n++] = child;
     }
     return n;
+}
+
+uint32_t core_outbox_due(const struct core_machine *m, uint32_t after, struct core_outbox_ref *list,
+                         uint32_t most)
+{
+    return list_due(m, after, UINT32_MAX, CORE_DUE_PER_CHANNEL, list, most);
+}
+
+uint32_t core_outbox_queue(const struct core_machine *m, uint32_t place,
+                           struct core_outbox_ref *list, uint32_t most)
+{
+    return list_due(m, place - 1, place, most, list, most);
 }
 
 uint32_t core_outbox_list(const struct core_machine *m, const struct proto_uuid *org,

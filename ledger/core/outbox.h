@@ -53,6 +53,9 @@ struct core_outbox_ref {
 enum { CORE_DUE_PER_CHANNEL = 12 };
 uint32_t core_outbox_due(const struct core_machine *m, uint32_t after, struct core_outbox_ref *list,
                          uint32_t most);
+/* The oldest due items of the queue at this place, which may be more than CORE_DUE_PER_CHANNEL. */
+uint32_t core_outbox_queue(const struct core_machine *m, uint32_t place,
+                           struct core_outbox_ref *list, uint32_t most);
 /* The org's items with the lowest numbers above `after`, in their order. */
 uint32_t core_outbox_list(const struct core_machine *m, const struct proto_uuid *org,
                           uint32_t after, struct core_outbox_ref *list, uint32_t most);

@@ -217,21 +217,48 @@ static void items(struct page *p)
         p->next = list[i - 1].number;
 }
 
-/* A page ends between two queues, because one message may tell all of a queue's rows. */
+static bool is_for_webhook(struct core_machine *m, const struct core_outbox_ref *i)
+{
+    const struct core_outbox_item *item = core_get_numbered(m, CORE_TABLE_item, &i->org, i->number);
+    if (!item || item->kind != CORE_ITEM_ALERT)
+        return false;
+    const struct core_channel *c = core_get_numbered(m, CORE_TABLE_channel, &i->org, item->channel);
+    return c && c->kind == PROTO_CHANNEL_webhook;
+}
+
+/* Adds the n items of a queue, or more if it is a webhook's. Returns false if the page is full. */
+static bool queue_rows(struct page *p, const struct core_outbox_ref *queue, uint32_t n)
+{
+    struct core_outbox_ref longer[PROTO_WEBHOOK_ALERTS];
+    if (n == CORE_DUE_PER_CHANNEL && is_for_webhook(p->m, queue)) {
+        n = core_outbox_queue(p->m, queue->place, longer, PROTO_WEBHOOK_ALERTS);
+        queue = longer;
+    }
+    for (uint32_t i = 0; i < n && p->m->failed == 0; i++)
+        if (!item_row(p, &queue[i]))
+            return false;
+    return true;
+}
+
+/* A page ends between two queues, because one message may tell all of a queue's rows. Only a queue
+ * that fills a page alone is cut short. */
 static void due_items(struct page *p)
 {
     struct core_outbox_ref list[PROTO_ANSWER_ROWS];
     const uint32_t n = core_outbox_due(p->m, p->after, list, PROTO_ANSWER_ROWS);
-    struct page whole = *p; /* up to the last queue that is complete */
-    for (uint32_t i = 0; i < n && p->m->failed == 0; i++) {
-        if (i > 0 && list[i].place != list[i - 1].place) {
-            whole = *p;
-            whole.next = list[i - 1].place;
+    for (uint32_t first = 0, end = 0; first < n; first = end) {
+        while (end < n && list[end].place == list[first].place)
+            end++;
+        const struct page before = *p;
+        if (end < PROTO_ANSWER_ROWS && queue_rows(p, &list[first], end - first))
+            continue;
+        if (first == 0) {
+            p->next = list[0].place;
+        } else {
+            *p = before;
+            p->next = list[first - 1].place;
         }
-        if (i + 1 == PROTO_ANSWER_ROWS || !item_row(p, &list[i])) {
-            *p = whole;
-            return;
-        }
+        return;
     }
 }
 

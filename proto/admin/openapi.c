@@ -5,6 +5,7 @@
 #include "proto/admin/import/import.h"
 #include "proto/admin/openapi_parts.h"
 #include "proto/admin/preview/preview.h"
+#include "proto/base/str.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -187,6 +188,8 @@ static void put_route(yyjson_mut_doc *doc, yyjson_mut_val *root, const struct ro
                     "[{'in':'query','name':'version','schema':{'type':'integer'}}]");
     if (strcmp(r->path, "provider/changes") == 0)
         openapi_put(doc, to, "parameters", "[{'$ref':'#/components/parameters/after'}]");
+    if (r->body && (base_after(r->path, "provider/") || base_after(r->path, "price/")))
+        openapi_put(doc, to, "parameters", "[{'$ref':'#/components/parameters/idempotency_key'}]");
     if (r->body)
         put_request(doc, to, openapi_json(doc, r->body));
 }
@@ -215,7 +218,7 @@ static const char frame[] =
     "   'description':'json returns one page. Other formats return the whole list, "
     "and require the export right or a key'},"
     "  'idempotency_key':{'in':'header','name':'Idempotency-Key','schema':{'type':'string'},"
-    "   'description':'any text; for a day, a repeat of the request returns the first response'},"
+    "   'description':'up to 255 bytes; for a day, a repeat of the request returns the first response'},"
     "  'id':{'in':'header','name':'x-holdfast-command-id','schema':{'type':'string'},"
     "   'description':'a UUIDv7; commands with the same ID are executed only once'}},"
     " 'schemas':{'Name':{'type':'object','properties':{'scope':{'type':'string'},"

@@ -41,16 +41,19 @@ static void require_told(yyjson_mut_doc *doc, yyjson_mut_val *schema, const stru
             openapi_require(doc, schema, f->name);
 }
 
+/* clang-format off */
+static const char price_points[] = "{'type':'array','items':" OBJECT(
+    "'unit','class','above','nanos_per_giga','dollars_per_million'",
+    TEXT("unit") "," TEXT("class") "," COUNT("above") "," COUNT("nanos_per_giga") ","
+    TEXT("dollars_per_million")) "}";
+/* clang-format on */
+
 static void require_row(yyjson_mut_doc *doc, yyjson_mut_val *schema,
                         const struct admin_operation *op)
 {
     if (op->query == PROTO_QUERY_prices) {
         openapi_require(doc, schema, "model");
-        openapi_put(
-            doc, yyjson_mut_obj_get(schema, "properties"), "points",
-            "{'type':'array','items':" OBJECT("'unit','class','above','dollars_per_million'",
-                                              TEXT("unit") "," TEXT("class") "," COUNT(
-                                                  "above") "," COUNT("nanos_per_giga") "," TEXT("dollars_per_million")) "}");
+        openapi_put(doc, yyjson_mut_obj_get(schema, "properties"), "points", price_points);
         return;
     }
     for (const struct admin_field *f = op->row; f && f->name; f++) {

@@ -9,6 +9,13 @@
 #include "proto/rules/alert.h"
 #include "proto/rules/budget.h"
 
+enum {
+    /* One webhook carries at most so many alerts, in a body of at most so many bytes. Common web
+     * frameworks refuse a JSON body above 100 kB. */
+    PROTO_WEBHOOK_ALERTS = 100,
+    PROTO_WEBHOOK_BYTES = 64 * 1024,
+};
+
 /* The ledger stores these numbers. */
 enum proto_alert_share {
     PROTO_SHARE_NONE,    /* of an item that is older than PROTO_LEVEL_ALERT_SHARES */

@@ -2,7 +2,7 @@
 // F36 to F39, F47: /admin/v1, admin tokens, links and sessions.
 // After a change of the table in proto/admin, HOLDFAST_WRITE_DOCS=1 writes docs/admin-openapi.json again.
 import assert from 'node:assert/strict';
-import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, globSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import test, { after } from 'node:test';
@@ -19,7 +19,7 @@ const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, initArgs: [
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '1' }) });
 const nobody = new Admin(cluster.made.web);
 const operator = await nobody.session((await cluster.ctl('web')).link);
-const document = await operator.ok('operations');
+const document = await nobody.ok('openapi.json');
 
 /** A new org with $100, and its admin. */
 async function found(name) {
@@ -295,6 +295,19 @@ test('F47_the_docs_are_true', async () => {
         env: { PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '' },
     });
     assert.deepEqual((await admin.ok('key/list')).keys.map((key) => [key.label, key.overlap_ends !== null]), [['reports', true]]);
+});
+
+test('F123 the description has unique operation IDs, each error code of the edge, and nothing beside a reference', () => {
+    const ids = Object.values(document.paths).map(({ get, post }) => (get ?? post).operationId);
+    assert.equal(new Set(ids.filter(Boolean)).size, ids.length);
+    JSON.stringify(document, (key, value) => {
+        assert.ok(!value?.$ref || Object.keys(value).length === 1, `generators drop the fields of ${key}`);
+        return value;
+    });
+    const sources = globSync(['edge/{admin,billing,people,providers}/**/*.c', 'proto/admin/**/*.c'], { cwd: root });
+    const sent = sources.flatMap((file) => [...readFileSync(join(root, file), 'utf8').matchAll(/_fail(?:_as)?\([^,]+,\s+\d{3},\s+"(\w+)"/g)]).map(([, code]) => code);
+    assert.ok(sent.includes('outcome_unknown'));
+    assert.deepEqual([...new Set(sent).difference(new Set(document.components.schemas.ErrorCode.enum))], [], 'add these to proto/admin/openapi_errors.c');
 });
 
 test('F37_F47_tls_and_trusted_proxies', async () => {

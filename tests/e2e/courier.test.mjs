@@ -35,7 +35,8 @@ async function start(t, { name = 'acme', edges = 1, timeoutMs = TIMEOUT_MS } = {
 
 const channel = (org, kind, to, ...args) => org.ctl('channel', 'put', '--kind', kind, '--to', to, ...args);
 const sendTest = (org, { channel: number }) => org.ctl('channel', 'test', '--channel', String(number));
-const counts = (got) => Object.values(Object.groupBy(got, ({ id }) => id)).map((same) => same.length);
+/** How often each alert has arrived. */
+const counts = (got) => Object.values(Object.groupBy(got.flatMap(({ json }) => json.alerts), ({ id }) => id)).map((same) => same.length);
 
 test('F20_an_address_gets_a_code_first_and_alerts_once_it_is_confirmed', async (t) => {
     const { relay, org } = await start(t, { name: 'acme & <sons>' });
@@ -251,7 +252,7 @@ test('F20_a_courier_killed_after_the_delivery_repeats_that_one_alone', { timeout
     for (let n = 0; n < 5; n++) {
         await sendTest(org, hook);
     }
-    await until('five alerts', () => web.at('/hook').length === 5);
+    await until('five alerts', () => counts(web.at('/hook')).length === 5);
     await until('their reports', async () => (await org.ctl('outbox', 'list')).items.length === 0);
     const duty = await until('a courier on duty', () => [...cluster.edges]
         .find(([, edge]) => edge.lines.some((line) => line.includes('"courier_on_duty"'))));
@@ -264,11 +265,10 @@ test('F20_a_courier_killed_after_the_delivery_repeats_that_one_alone', { timeout
         response.end('ok');
     });
     await sendTest(org, hook);
+    await until('the other courier to deliver', () => web.at('/hook').filter(({ id }) => id === killed).length === 2);
     await sendTest(org, hook);
-    await until('the other courier to deliver', () => new Set(web.at('/hook').map(({ id }) => id)).size === 7
-        && web.at('/hook').filter(({ id }) => id === killed).length === 2);
     await sendTest(org, hook);
-    await until('one more', () => new Set(web.at('/hook').map(({ id }) => id)).size === 8);
+    await until('two more', () => counts(web.at('/hook')).length === 8);
     assert.deepEqual(counts(web.at('/hook')).sort(), [1, 1, 1, 1, 1, 1, 1, 2]);
     cluster.edges.delete(duty[0]);
 });

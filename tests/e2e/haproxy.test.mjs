@@ -18,7 +18,7 @@ const CALLS_OF_A_KEY = 32; // More calls of one key leave its edge.
 const times = (count, make) => Promise.all(Array.from({ length: count }, (_, i) => make(i)));
 
 test('F88_the_shipped_haproxy_configuration', { skip: skipWithoutHaproxy }, async (t) => {
-    const authority = await makeAuthority(t), [port] = await freePorts(1);
+    const authority = await makeAuthority(t), [port, adminPort] = await freePorts(2);
     const servers = new Map(), unready = new Set();
     let got, answer;
     for (const address of ADDRESSES) {
@@ -34,7 +34,14 @@ test('F88_the_shipped_haproxy_configuration', { skip: skipWithoutHaproxy }, asyn
         t.after(() => server.close().closeAllConnections());
         servers.set(address, server);
     }
-    const haproxy = await Haproxy.start(t, { ca: authority.ca, port });
+    const adminServers = await Promise.all(ADDRESSES.map(async (address) => {
+        const server = createServer({ cert: readFileSync(authority.cert), key: readFileSync(authority.key) },
+            (request, response) => response.end(`${address} ${request.headers['x-forwarded-for']}`));
+        await once(server.listen(adminPort, address), 'listening');
+        t.after(() => server.close().closeAllConnections());
+        return server;
+    }));
+    const haproxy = await Haproxy.start(t, { ca: authority.ca, port, adminPort });
     ADDRESSES.forEach((address) => haproxy.dns.add(address));
     await haproxy.uses(ADDRESSES);
     const call = (key, options, body = '{}') => post(haproxy.url, key, body, { agent: haproxy.agent(), ...options });
@@ -75,6 +82,15 @@ test('F88_the_shipped_haproxy_configuration', { skip: skipWithoutHaproxy }, asyn
         for (const path of ['/.well-known/oauth-authorization-server', '/oauth/token', '/holdfast.sh']) {
             assert.deepEqual(new Set(await times(8, () => edgeOf(path))), haproxy.people);
         }
+    });
+
+    await t.test('F123 the admin API is balanced over the edges with [web], and survives the loss of one', async () => {
+        const ask = async () => (await fetch(`${haproxy.adminUrl}/admin/v1/whoami`, { headers: { 'x-forwarded-for': '192.0.2.1' } })).text();
+        const answers = async () => [...new Set(await times(8, ask))].sort().join();
+        haproxy.people.add(ADDRESSES[0]).add(ADDRESSES[1]);
+        await until('both edges to answer', async () => await answers() === '127.0.0.11 127.0.0.1,127.0.0.12 127.0.0.1');
+        adminServers[1].close().closeAllConnections();
+        assert.equal(await answers(), '127.0.0.11 127.0.0.1');
     });
 
     await t.test('a busy key spreads over all edges, and returns', async () => {

@@ -66,6 +66,7 @@ stage_changed() {
         [ ! -e "$file" ] || present+=("./$file")
     done
     if [ ${#present[@]} != 0 ]; then
+        fetch_packages changed tests/lint || return # The linters and a test use them at the same time.
         tests/lint/linters.sh --build build/test/release "${present[@]}" >"$logs/linters.log" 2>&1 &
         linters=$!
     fi

@@ -14,6 +14,9 @@ choose_programs() {
 fetch_packages() {
     local folder=${2:-tests/e2e} options=() stamps=(.all .main)
     [ "$1" != main ] || options=(--omit=dev) stamps=(.main)
+    if [ "$1" != main ] && [ "$folder" = tests/e2e ]; then
+        fetch_packages "$1" tests/lint || return # openapi-typescript needs the older TypeScript there.
+    fi
     [ ! "$folder/node_modules/${stamps[0]}" -nt "$folder/package-lock.json" ] || return 0
     say "$1: fetching the npm packages of $folder"
     if ! (cd "$folder" && npm ci --ignore-scripts --no-audit --no-fund "${options[@]}") >>"$logs/$1.log" 2>&1; then

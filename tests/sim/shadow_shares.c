@@ -6,6 +6,7 @@
 #include "ledger/core/alert_share.h"
 
 enum { DAILY = 1000, DAILY_WITH_MAILS = 500, ORG_ITEMS = 20000, RESERVED_ITEMS = 2000 };
+_Static_assert(3 * SHADOW_KEYS <= DAILY, "with more keys, webhooks would get further alerts");
 enum { GENERAL = 1, CLUSTER, LEAVERS, LETTERS };
 
 static unsigned share_of(const struct shadow_alert *a)

@@ -122,6 +122,33 @@ static void F117_customers_leave_the_daily_limits_of_other_alerts_alone(void **s
     assert_int_equal(report_outages(g), 2);
 }
 
+static void add_keys(struct rig *g, unsigned live)
+{
+    for (unsigned i = org(g)->live_keys; i < live; i++) {
+        char public[16];
+        (void)snprintf(public, sizeof public, "%08x", i);
+        key_create(g, 0, public, 1000 + i);
+    }
+}
+
+static void F123_beyond_the_daily_limit_webhooks_get_three_alerts_for_each_key(void **state)
+{
+    enum { KEYS = 400, MORE = KEYS * CORE_WEBHOOK_ALERTS_PER_KEY - CORE_ALERTS_MAX };
+    struct rig *g = *state;
+    raise_to(g, PROTO_LEVEL_ALERT_BATCHES);
+    add_keys(g, KEYS);
+    struct proto_command slack = command(g, PROTO_CMD_channel_put);
+    slack.body.channel_put = (struct proto_channel_put){
+        .kind = PROTO_CHANNEL_slack, .label = S("ops"), .hint = S("h"), .sealed = S("s")};
+    assert_int_equal(apply(g, &slack), PROTO_OK);
+    assert_int_equal(flood(g, CORE_ALERTS_MAX + 1), CORE_ALERTS_MAX);
+
+    add_channels(g, 1);
+    assert_int_equal(flood(g, MORE + 1), MORE);
+    assert_int_equal(org(g)->items, CORE_ALERTS_MAX + MORE); /* Slack has got no more. */
+    assert_non_null(strstr(warning(g), ": 2 about customer budgets"));
+}
+
 static void F117_the_warning_about_drops_ends_a_day_after_the_last_one(void **state)
 {
     struct rig *g = *state;
@@ -191,6 +218,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(F117_below_the_level_all_alerts_share_one_limit),
         TEST(F117_customers_leave_the_daily_limits_of_other_alerts_alone),
+        TEST(F123_beyond_the_daily_limit_webhooks_get_three_alerts_for_each_key),
         TEST(F117_the_warning_about_drops_ends_a_day_after_the_last_one),
         TEST(F117_an_outbox_that_customers_have_filled_takes_other_alerts),
         TEST(F117_a_share_gets_only_its_reserve_in_an_outbox_that_was_full_before),

@@ -434,14 +434,14 @@ static void F20_every_channel_gets_its_oldest_items_however_many_wait_for_others
         assert_int_equal(org_create(g, uuid_of((uint8_t)org), 0), PROTO_OK);
         g->org = uuid_of((uint8_t)org);
         for (uint32_t i = 1; i <= CHANNELS; i++) {
-            assert_int_equal(channel(g, PROTO_CHANNEL_webhook), PROTO_OK);
+            const unsigned kind = i % 2 == 0 ? PROTO_CHANNEL_webhook : PROTO_CHANNEL_slack;
+            assert_int_equal(channel(g, kind), PROTO_OK);
             for (int k = 0; k < EACH; k++)
                 assert_int_equal(on_channel(g, PROTO_CMD_channel_test, i), PROTO_OK);
         }
     }
     do {
         struct proto_answer a = ask(g, PROTO_QUERY_outbox, no_org, secret(COURIER), after);
-        assert_int_equal(a.n % CORE_DUE_PER_CHANNEL, 0);
         for (uint32_t i = 0; i < a.n; i++) {
             const uint32_t item = next_item(&a).item - 1;
             assert_int_equal(item % EACH, rows[item / EACH]++);
@@ -449,7 +449,7 @@ static void F20_every_channel_gets_its_oldest_items_however_many_wait_for_others
         after = (uint32_t)a.next;
     } while (after != 0);
     for (unsigned i = 0; i < ORGS * CHANNELS; i++)
-        assert_int_equal(rows[i], CORE_DUE_PER_CHANNEL);
+        assert_int_equal(rows[i], i % 2 == 1 ? EACH : CORE_DUE_PER_CHANNEL);
 }
 
 static unsigned courier_after(struct rig *g, int64_t us)

@@ -43,7 +43,7 @@ export class Haproxy {
     /** The addresses of people.example.com. */
     people = new Set();
 
-    /** @param {{ca: string, port: number}} edges the CA of their certificates, and their port */
+    /** @param {{ca: string, port: number, adminPort?: number}} edges the CA of their certificates, and their ports */
     static async start(t, edges) {
         const haproxy = new Haproxy(), names = createSocket('udp4');
         t.after(() => haproxy.program?.kill());
@@ -54,7 +54,7 @@ export class Haproxy {
         await once(names.bind(0, '127.0.0.1'), 'listening');
         t.after(() => names.close());
 
-        const dir = temporary(t, 'holdfast-haproxy-'), authority = await makeAuthority(t), [port] = await freePorts(1);
+        const dir = temporary(t, 'holdfast-haproxy-'), authority = await makeAuthority(t), [port, adminPort] = await freePorts(2);
         let configuration = readFileSync(join(root, 'tools/packaging/haproxy/haproxy.cfg'), 'utf8');
         for (const [shipped, here] of [
             [/^ +(chroot|user|group) .*\n/gm, ''],
@@ -64,7 +64,9 @@ export class Haproxy {
             ['parse-resolv-conf', `nameserver test 127.0.0.1:${names.address().port}`],
             ['\ndefaults\n', `\ndefaults\n    source ${BALANCER}\n`],
             [':::443 v4v6', `127.0.0.1:${port}`],
-            [':7406', `:${edges.port}`],
+            [/(?<=:|port )7406\b/g, String(edges.port)],
+            [/:7480\b/g, `:${edges.adminPort ?? edges.port}`],
+            [/bind 127.0.0.1:7481\b/g, `bind 127.0.0.1:${adminPort}`],
         ]) {
             const before = configuration;
             configuration = configuration.replaceAll(shipped, here);
@@ -81,6 +83,7 @@ export class Haproxy {
 
         haproxy.trust = createSecureContext({ ca: readFileSync(authority.ca) });
         haproxy.url = `https://127.0.0.1:${port}`;
+        haproxy.adminUrl = `http://127.0.0.1:${adminPort}`;
         haproxy.socket = join(dir, 'admin.sock');
         haproxy.program = new Program(command, ['-dW', '-db', '-f', join(dir, 'etc/haproxy.cfg')]); // With -dW, a warning is an error.
         await until('HAProxy to start', () => haproxy.edges().catch(() => Promise.reject(new Error(haproxy.program.story()))));
