@@ -5,8 +5,10 @@
 #include "proto/admin/openapi_parts.h"
 
 #include "proto/admin/advice/advice.h"
+#include "proto/admin/bill.h"
 #include "proto/admin/budget_state.h"
 #include "proto/admin/hold_end_all.h"
+#include "proto/admin/left.h"
 #include "proto/admin/preview/preview.h"
 #include "proto/admin/time/period.h"
 #include "proto/admin/tries.h"
@@ -117,6 +119,30 @@ static void put_why(yyjson_mut_doc *doc, yyjson_mut_val *properties)
                              "properties", "{}");
     for (unsigned kind = 1; admin_why_fields(kind); kind++)
         put_told(doc, properties, admin_why_fields(kind));
+}
+
+static void put_bill(yyjson_mut_doc *doc, yyjson_mut_val *properties)
+{
+    properties = openapi_put(doc, openapi_put(doc, properties, "bill", EMPTY), "properties", "{}");
+    put_told(doc, properties, admin_bill_fields);
+    yyjson_mut_val *lines = openapi_put(doc, properties, "lines", "{'type':'array'}");
+    yyjson_mut_val *line = openapi_put(doc, lines, "items", EMPTY);
+    put_told(doc, openapi_put(doc, line, "properties", "{}"), admin_bill_line_fields);
+}
+
+/* What left.c writes. */
+static void put_left(yyjson_mut_doc *doc, yyjson_mut_val *schema, yyjson_mut_val *properties)
+{
+#define BUDGET "{'$ref':'#/components/schemas/BudgetShowResponse'}"
+    put_told(doc, properties, admin_left_fields);
+    require_told(doc, schema, admin_left_fields);
+    if (yyjson_mut_obj_get(properties, "key") == NULL) /* A customer need not have a key. */
+        openapi_put(doc, properties, "key", "{'type':['integer','null']}");
+    openapi_put(doc, properties, "refusal", "{'type':['string','null']}");
+    openapi_put(doc, properties, "binding", BUDGET);
+    openapi_put(doc, properties, "budgets", "{'type':'array','items':" BUDGET "}");
+    openapi_require(doc, schema, "refusal");
+    openapi_require(doc, schema, "budgets");
 }
 
 /* With `all`, no command or many are sent, so the answer has no receipt. */
@@ -244,8 +270,12 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *root, const char *pa
     }
     if (admin_has_budget_rows(op->query) || op->command == PROTO_CMD_budget_raise)
         put_told(doc, properties, admin_budget_state_fields);
-    if (op->query == PROTO_QUERY_calls)
+    if (op->query == PROTO_QUERY_calls) {
         put_why(doc, properties);
+        put_bill(doc, properties);
+    }
+    if (op->run == admin_left_run)
+        put_left(doc, schema, properties);
     if (op->query == PROTO_QUERY_whoami)
         openapi_put(doc, properties, "api_url",
                     "{'type':'string','description':'for LLM calls; no /v1'}");
