@@ -157,7 +157,7 @@ static void put_ended_holds(yyjson_mut_doc *doc, yyjson_mut_val *root, yyjson_mu
 }
 
 /* The receipt of a dry run has the index 0. */
-static void put_preview(yyjson_mut_doc *doc, yyjson_mut_val *schema, yyjson_mut_val *properties)
+static void put_preview(yyjson_mut_doc *doc, yyjson_mut_val *properties)
 {
     openapi_put(doc, properties, "dry_run", "{'type':'boolean'}");
     openapi_put(doc, properties, "existed", "{'type':'boolean'}");
@@ -167,9 +167,24 @@ static void put_preview(yyjson_mut_doc *doc, yyjson_mut_val *schema, yyjson_mut_
                 "{'type':'array','items':{'$ref':'#/components/schemas/Notice'}}");
     openapi_put(doc, properties, "notice",
                 "{'type':'string','description':'human-readable; multi-line'}");
-    openapi_require(doc, schema, "existed");
-    openapi_require(doc, schema, "changes");
-    openapi_require(doc, schema, "effects");
+}
+
+/* Returns the shape of the ledger's result, if it has amounts. */
+static unsigned shape_of(unsigned command)
+{
+    switch (command) {
+    case PROTO_CMD_deposit:
+    case PROTO_CMD_grant:
+    case PROTO_CMD_refund:
+    case PROTO_CMD_chargeback:
+    case PROTO_CMD_rebate:
+        return PROTO_SHAPE_balances;
+    case PROTO_CMD_adjust:
+    case PROTO_CMD_hold_end:
+        return PROTO_SHAPE_settled;
+    default:
+        return 0;
+    }
 }
 
 static bool has_sealed(const struct admin_field *f)
@@ -259,6 +274,7 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *root, const char *pa
     require_row(doc, schema, op);
     put_told(doc, properties, op->command ? op->fields : op->row);
     put_told(doc, properties, op->tells);
+    put_told(doc, properties, admin_answer(shape_of(op->command)));
     if (admin_advises(op) && !of_answer)
         put_advice(doc, properties, op);
     if (admin_is_report(op))
@@ -286,7 +302,7 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *root, const char *pa
     if (op->command == PROTO_CMD_hold_end)
         put_ended_holds(doc, root, properties);
     else if (admin_previews(op))
-        put_preview(doc, schema, properties);
+        put_preview(doc, properties);
     else if (op->command)
         require_told(doc, schema, op->tells);
     if (op->org != ADMIN_ORG_NEW && op->verb && strcmp(op->verb, "create") == 0)
