@@ -177,9 +177,9 @@ static unsigned shape_of(unsigned command)
     case PROTO_CMD_grant:
     case PROTO_CMD_refund:
     case PROTO_CMD_chargeback:
+    case PROTO_CMD_adjust:
     case PROTO_CMD_rebate:
         return PROTO_SHAPE_balances;
-    case PROTO_CMD_adjust:
     case PROTO_CMD_hold_end:
         return PROTO_SHAPE_settled;
     default:
@@ -220,6 +220,8 @@ static void put_document(yyjson_mut_doc *doc, yyjson_mut_val *properties,
                 "{'type':'string','description':'human-readable; multi-line'}");
     if (op->org == ADMIN_ORG_NONE) {
         openapi_put(doc, properties, "month", "{'type':'string'}");
+        openapi_put(doc, properties, "final", "{'type':'boolean'}");
+        openapi_put(doc, properties, "currency", "{'type':'string'}");
         openapi_put(doc, properties, "organisations", OBJECTS);
         return;
     }

@@ -27,6 +27,18 @@ static const char price_changed[] =
     "  'items':{'type':'object','properties':{'model':{'type':'string'},"
     "   'before':{'type':['object','null']},'after':{'type':['object','null']}}}}}}";
 
+/* clang-format off */
+static const char invitation[] = OBJECT("'state'",
+    TEXT("state") "," TEXT("title") "," TEXT("org_name") "," MAYBE_TEXT("email") "," TEXT("role") ","
+    TEXT("team_name") "," SWITCH("sso_only") "," MAYBE_TEXT("expires"));
+static const char imported[] = OBJECT("'rows','counts'",
+    "'columns':" EMPTY ",'counts':" EMPTY "," TEXT("notice") ","
+    "'notices':{'type':'array','items':{'$ref':'#/components/schemas/Notice'}},"
+    "'rows':{'type':'array','items':" OBJECT("'line','verdict'",
+        COUNT("line") "," TEXT("verdict") "," TEXT("link") "," TEXT("email") "," TEXT("role") ","
+        TEXT("team") "," TEXT("why")) "}");
+/* clang-format on */
+
 const struct route admin_openapi_routes[] = {
     {"session/start", "Starts a browser session, and sets the cookie.",
      OBJECT("'token'", "'token':{'type':'string','description':'an admin token, or the last part "
@@ -57,7 +69,7 @@ const struct route admin_openapi_routes[] = {
      "Requires the edit token.",
      OBJECT("", COUNT("to") "," PRICE_OPTIONS), price_changed, true},
     {"invite/show", "Returns an invitation without accepting it.", OBJECT("'token'", TOKEN),
-     OBJECT("'state'", TEXT("state") "," TEXT("title")), false},
+     invitation, false},
     {"invite/accept", "Accepts an invitation, and sets the cookie.",
      OBJECT("'token'", TOKEN "," TEXT("name")), EMPTY, false},
     {"sign-in/methods", "Lists the sign-in methods that this edge supports.", NULL,
@@ -115,8 +127,5 @@ const struct route admin_openapi_routes[] = {
      "invitations.",
      OBJECT("'csv'", TEXT("csv") "," SWITCH("send") "," TEXT("email_column") "," TEXT(
                          "role_column") "," TEXT("team_column") "," TEXT("status_column")),
-     OBJECT("'rows','counts'",
-            "'columns':" EMPTY ",'counts':" EMPTY ",'rows':{'type':'array','items':" OBJECT(
-                "'line','verdict'", COUNT("line") "," TEXT("verdict") "," TEXT("link")) "}"),
-     true},
+     imported, true},
     {0}};
