@@ -98,6 +98,7 @@ nav:
       - operate/containers.md
       - start/by-hand.md
   - Sell access:
+      - guides/your-product.md
       - guides/selling-access.md
       - guides/payments.md
       - guides/proofs.md
