@@ -24,7 +24,7 @@ const struct admin_field admin_left_fields[] = {FIELD("left", left, MONEY),
                                                 FIELD("org_balance", balance, MONEY),
                                                 {0}};
 
-const struct admin_operation *admin_left_budget_operation(void)
+static const struct admin_operation *budget_show(void)
 {
     const struct admin_operation *op = admin_budget.operations;
     while (op->query != PROTO_QUERY_budget)
@@ -56,8 +56,8 @@ static bool see_budget(struct admin_task *t, const union admin_row *row)
 {
     struct left *l = t->own;
     yyjson_mut_val *to = yyjson_mut_arr_add_obj(t->reader.doc, l->budgets);
-    const char *notice = admin_write_row(t->reader.doc, to, admin_left_budget_operation(),
-                                         &t->query, row, t->reader.vault);
+    const char *notice =
+        admin_write_row(t->reader.doc, to, budget_show(), &t->query, row, t->reader.vault);
     if (notice != NULL)
         admin_put_text(t->reader.doc, t->out, "notice", proto_str_of(notice));
     if (admin_binding_is_tighter(&row->left, l->binding_json != NULL ? &l->binding : NULL)) {

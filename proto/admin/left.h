@@ -12,9 +12,7 @@
 void admin_left_run(struct admin_task *t);
 
 /* The names and kinds of the other plain fields of the answer. Beside those it has `refusal`, the
- * list `budgets`, and `binding`, which is one of that list. */
+ * list `budgets`, and `binding`, which is one of that list. Each is like a `budget show`. */
 extern const struct admin_field admin_left_fields[];
-/* Returns the operation `budget show`, whose answer has the fields of each of these budgets. */
-const struct admin_operation *admin_left_budget_operation(void);
 
 #endif

@@ -12,7 +12,7 @@ import { budgetOf, limitOf, meter } from './budgets.js';
 /**
  * @typedef {Row<'budget/list'> & { of_key?: number }} Budget `of_key`: the row is what binds this key, and no other
  * @typedef {Row<'key/list'>} Key
- * @typedef {Partial<Pick<Key, 'key' | 'member' | 'team' | 'env'>>} Caller a key, or all keys of a member or team
+ * @typedef {Partial<Pick<Key, 'key' | 'member' | 'team' | 'env' | 'customer'>>} Caller a key, or all keys of a member or team
  */
 
 /**
@@ -34,7 +34,7 @@ export async function countersOfKeys(keys) {
     return /** @type {Budget[]} */ (shown.flatMap((key) => key?.budgets.map((budget) => ({ ...budget, of_key: key.key })) ?? []));
 }
 
-/** Budgets for the names that a call sends, such as a customer's, are not the key's. @param {Budget} budget @param {Caller} key */
+/** Budgets for the names that a call chooses, such as a user's, are not the key's. @param {Budget} budget @param {Caller} key */
 function counts(budget, key) {
     if (budget.of_key) {
         return budget.of_key === key.key;
@@ -45,6 +45,7 @@ function counts(budget, key) {
     case 'key': return budget.subject === key.key;
     case 'member': return budget.member === key.member;
     case 'env': return budget.name === key.env;
+    case 'customer': return budget.name === key.customer;
     default: return false;
     }
 }
