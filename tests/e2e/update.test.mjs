@@ -180,7 +180,7 @@ test('F85_a_name_identifies_a_record', async (t) => {
         await refuses('key revoke 1 2', /unexpected argument: 2/);
         await refuses('budget put --scope org --limit 1 000', /unexpected argument: 000/);
         await refuses('key set 1 --budget 5', /budget put --update --scope key/);
-        await refuses('key show laptop', /'key list'/);
+        await refuses('key show laptop', /2 keys are called/);
         await ok(`key delete ${keys[0].public}`);
         assert.equal((await ok('key revoke laptop')).key, keys[1].key);
     });
