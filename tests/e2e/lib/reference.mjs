@@ -62,7 +62,8 @@ const NUMBER = /\d(?:[\d,]*\d)?(?: \w+)?<!--([\w/]+\.[ch]):(\w+)(?::(\w+))?-->/g
 
 export function limits(page) {
     const listed = [...page.matchAll(NUMBER)].map((match) => match[2]);
-    const missing = code('proto/message/bounds.h').match(/\w+(?= =)/g).filter((name) => !listed.includes(name));
+    const isOfEarlierLevel = (name) => name.startsWith('CORE_OLD_');
+    const missing = code('proto/message/bounds.h').match(/\w+(?= =)/g).filter((name) => !listed.includes(name) && !isOfEarlierLevel(name));
     assert.deepEqual(missing, ['CORE_HOLD_RATES'], 'each limit of the ledger has a row'); // others bound this one
     return page.replaceAll(NUMBER, (old, file, name, unit) => spoken(constant(file, name), unit) + old.slice(old.indexOf('<')));
 }
