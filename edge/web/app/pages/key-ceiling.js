@@ -66,7 +66,7 @@ export const ceilingOf = (caller, budgets) => ceilingsOf(caller, budgets).find(i
 /** @param {Budget} budget */
 function nameOf(budget) {
     if (isKeyDefault(budget)) {
-        return whose({ ...budget, name: '*' });
+        return whose({ ...budget, name: '*', key: 0 });
     }
     return { member: 'Personal budget', key: 'Own budget' }[budget.scope ?? ''] ?? whose(budget);
 }
