@@ -96,6 +96,7 @@ static void trim(struct usage_blocks *b, int64_t keep_bytes)
               "DELETE FROM spreads WHERE last_id IN (SELECT last_id FROM blocks WHERE block <= ?)",
               USAGE_INT(last));
     USAGE_RUN(b->db, "DELETE FROM blocks WHERE block <= ?", USAGE_INT(last));
+    usage_requests_trim(b->db);
 }
 
 void usage_blocks_write(struct usage_blocks *b)
@@ -107,7 +108,7 @@ void usage_blocks_write(struct usage_blocks *b)
     const int64_t half = b->keep_bytes / 2;
     if (b->bytes <= half)
         return;
-    const int64_t index_bytes = usage_requests_trim(b->db);
+    const int64_t index_bytes = usage_requests_bytes(b->db);
     const int64_t keep_bytes = b->keep_bytes - MIN(index_bytes, half);
     if (b->bytes > keep_bytes)
         trim(b, keep_bytes);

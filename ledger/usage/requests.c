@@ -110,17 +110,21 @@ void usage_requests_write(struct usage_requests *r, struct usage_db *db)
     }
 }
 
-int64_t usage_requests_trim(struct usage_db *db)
+void usage_requests_trim(struct usage_db *db)
 {
-    const int64_t dead = usage_db_number(
-        db, USAGE_SQL(db,
-                      "SELECT run FROM (SELECT * FROM runs ORDER BY run LIMIT 1) WHERE last_id < "
-                      "(SELECT first_id FROM blocks ORDER BY block LIMIT 1)",
-                      {0}));
-    if (dead != 0) {
-        USAGE_RUN(db, "DELETE FROM requests WHERE bucket < ?", USAGE_INT((dead + 1) * BUCKETS));
-        USAGE_RUN(db, "DELETE FROM runs WHERE run = ?", USAGE_INT(dead));
-    }
+    const int64_t dead =
+        usage_db_number(db, USAGE_SQL(db,
+                                      "SELECT max(run) FROM runs WHERE last_id < "
+                                      "(SELECT first_id FROM blocks ORDER BY block LIMIT 1)",
+                                      {0}));
+    if (dead == 0)
+        return;
+    USAGE_RUN(db, "DELETE FROM requests WHERE bucket < ?", USAGE_INT((dead + 1) * BUCKETS));
+    USAGE_RUN(db, "DELETE FROM runs WHERE run <= ?", USAGE_INT(dead));
+}
+
+int64_t usage_requests_bytes(struct usage_db *db)
+{
     return RUN_BYTES * usage_db_number(db, USAGE_SQL(db, "SELECT count(*) FROM runs", {0}));
 }
 

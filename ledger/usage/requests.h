@@ -29,8 +29,10 @@ void usage_requests_close(struct usage_requests *r);
 void usage_requests_note(struct usage_requests *r, struct usage_db *db, const struct usage_fact *f);
 /* Call this at the end of a transaction. */
 void usage_requests_write(struct usage_requests *r, struct usage_db *db);
-/* Deletes the runs whose facts are all deleted, and returns the bytes that the others need. */
-int64_t usage_requests_trim(struct usage_db *db);
+/* Deletes the runs whose facts are all deleted. */
+void usage_requests_trim(struct usage_db *db);
+/* Returns the size of the runs, about. */
+int64_t usage_requests_bytes(struct usage_db *db);
 
 /* Finds the ids of the org's facts with this hash, the latest first. Returns their number. */
 uint32_t usage_requests_find(struct usage_db *db, const struct proto_uuid *org, uint64_t hash,

@@ -721,8 +721,7 @@ static void F123_request_ids_are_found_in_runs_until_their_calls_are_deleted(voi
     assert_int_equal(spent_by_request(CALLS + 1), -1);
 
     store->blocks.keep_bytes = store->blocks.bytes / 2;
-    for (unsigned i = 0; i < 3; i++)
-        commit();
+    commit();
     assert_int_equal(count_runs(), 1);
     assert_int_equal(spent_by_request(1), -1);
     assert_int_equal(spent_by_request(CALLS), CALLS);
