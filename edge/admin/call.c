@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/admin/call.h"
 
-#include "edge/admin/repeat.h"
 #include "edge/base/sender.h"
 #include "proto/admin/person.h"
 #include "proto/base/format.h"
@@ -118,7 +117,8 @@ struct http_request *admin_call_hand_over(struct admin_call *c)
     struct http_request *req = c->req;
     TAILQ_REMOVE(&c->port->calls, c, link);
     admin_call_release(c);
-    admin_repeat_free(c);
+    if (c->watcher != NULL)
+        c->watcher->release(c);
     admin_task_close(&c->task);
     wipe_password(c);
     yyjson_mut_doc_free(c->doc);
@@ -130,7 +130,7 @@ struct http_request *admin_call_hand_over(struct admin_call *c)
 
 void admin_call_reply(struct admin_call *c, int status)
 {
-    if (admin_repeat_takes_reply(c, status))
+    if (c->watcher != NULL && c->watcher->takes_reply(c, status))
         return;
     if (!c->streaming)
         send_json(c, status);
@@ -225,7 +225,7 @@ bool admin_answer_row(const struct ledger_answer *a, unsigned query, union admin
 
 static bool is_abandoned(const struct admin_call *c)
 {
-    return http_request_is_gone(c->req) && !admin_repeat_has_steps(c);
+    return http_request_is_gone(c->req) && (c->watcher == NULL || !c->watcher->has_steps(c));
 }
 
 static void unavailable(struct admin_call *c)
@@ -364,7 +364,7 @@ static void on_result(void *arg, const struct ledger_answer *a)
 {
     struct admin_call *c = arg;
     const bool is_decided = a->outcome == LEDGER_ANSWERED && a->result != NULL;
-    if (is_decided && admin_repeat_takes_result(c, a->result))
+    if (is_decided && c->watcher != NULL && c->watcher->takes_result(c, a->result))
         return;
     if (is_decided)
         c->then(c, a);
@@ -379,7 +379,8 @@ static void on_result(void *arg, const struct ledger_answer *a)
 void admin_call_submit(struct admin_call *c, admin_step *then)
 {
     c->then = then;
-    admin_repeat_stamp(c);
+    if (c->watcher != NULL)
+        c->watcher->before_command(c);
     if (ledger_client_submit(c->port->ledger, &c->command, LEDGER_WAIT_MS, false, on_result, c) < 0)
         unavailable(c);
 }

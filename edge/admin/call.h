@@ -28,6 +28,17 @@ struct admin_call;
 /* Gets an answer that the ledger has given; of a query, only one with the code OK. */
 typedef void admin_step(struct admin_call *c, const struct ledger_answer *a);
 
+/* Lets repeat.c follow a call, whatever its route. */
+struct admin_watcher {
+    /* Returns whether the request has changed something. It then goes on if its client leaves. */
+    bool (*has_steps)(const struct admin_call *c);
+    void (*before_command)(struct admin_call *c);
+    /* Both return true if they take over the call, which then ends without its route. */
+    bool (*takes_result)(struct admin_call *c, const struct proto_result *result);
+    bool (*takes_reply)(struct admin_call *c, int status);
+    void (*release)(struct admin_call *c);
+};
+
 /* Calls that share their bounds: those of one address, until the ledger has said whose they are.
  * Then those of one org, role and kind of work. So no other request delays the kill switch. */
 struct admin_party {
@@ -67,6 +78,7 @@ struct admin_call {
     struct edge_sign_in attempt; /* for the log, if it is refused */
     bool takes_refusals; /* `then` also gets a query's answer with another code than OK */
     struct admin_repeat *repeat; /* for repeat.h; NULL: it has no Idempotency-Key */
+    const struct admin_watcher *watcher; /* set together with `repeat` */
     bool is_replay;              /* the answer is that of an earlier request */
 
     /* of an operation */

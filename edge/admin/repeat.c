@@ -44,7 +44,9 @@ struct admin_repeat {
     uv_timer_t timer; /* Its `data` is NULL until the first wait. */
 };
 
+static const struct admin_watcher watcher;
 static void look(struct admin_call *c);
+static void release(struct admin_call *c);
 
 /* ---- the header ---- */
 
@@ -79,6 +81,7 @@ bool admin_repeat_read(struct admin_call *c, enum admin_repeat_mode mode)
     if (c->repeat == NULL)
         return admin_call_fail(c, 503, "unavailable", "out of memory");
     c->repeat->mode = mode;
+    c->watcher = &watcher;
     return true;
 }
 
@@ -92,7 +95,7 @@ static const struct vault *installation_secret(const struct admin_call *c)
 
 static void go_without(struct admin_call *c, void (*run)(struct admin_call *c))
 {
-    admin_repeat_free(c);
+    release(c);
     if (has_command_id(c))
         run(c);
     else if (installation_secret(c) == NULL)
@@ -157,12 +160,11 @@ static void on_timer_closed(uv_handle_t *timer)
     free_repeat(timer->data);
 }
 
-void admin_repeat_free(struct admin_call *c)
+static void release(struct admin_call *c)
 {
     struct admin_repeat *r = c->repeat;
     c->repeat = NULL;
-    if (r == NULL)
-        return;
+    c->watcher = NULL;
     if (r->timer.data == NULL) {
         free_repeat(r);
         return;
@@ -350,9 +352,9 @@ static void leave_route(struct admin_call *c)
 
 /* ---- the steps ---- */
 
-bool admin_repeat_has_steps(const struct admin_call *c)
+static bool has_steps(const struct admin_call *c)
 {
-    return c->repeat != NULL && c->repeat->attempt.steps > 0;
+    return c->repeat->attempt.steps > 0;
 }
 
 static void seal(struct admin_call *c, yyjson_mut_val *answer)
@@ -368,20 +370,21 @@ void admin_repeat_draft(struct admin_call *c, yyjson_mut_val *draft)
         seal(c, draft);
 }
 
-void admin_repeat_stamp(struct admin_call *c)
+/* Names the attempt in the head of c->command. */
+static void stamp(struct admin_call *c)
 {
     struct admin_repeat *r = c->repeat;
-    if (r == NULL || r->phase == BEFORE)
+    if (r->phase == BEFORE)
         return;
     c->command.head.attempt.n = 1;
     c->command.head.attempt.e[0] = r->attempt;
     r->attempt.answer = proto_str_of("");
 }
 
-bool admin_repeat_takes_result(struct admin_call *c, const struct proto_result *result)
+static bool takes_result(struct admin_call *c, const struct proto_result *result)
 {
     struct admin_repeat *r = c->repeat;
-    if (r == NULL || r->phase != RUNS)
+    if (r->phase != RUNS)
         return false;
     if (result->code == PROTO_OK)
         r->attempt.steps++;
@@ -421,17 +424,17 @@ static void store(struct admin_call *c)
     command->body.repeat_end.status = (uint16_t)r->status;
     ledger_new_id(&command->head.id);
     seal(c, c->out);
-    admin_repeat_stamp(c);
+    stamp(c);
     const unsigned wait_ms = r->attempt.steps > 0 ? STORE_MS : WAIT_MS;
     if (ledger_client_submit(c->port->ledger, command, wait_ms, false, on_stored, c) < 0)
         on_stored(c, &(struct ledger_answer){.outcome = LEDGER_UNAVAILABLE});
 }
 
-bool admin_repeat_takes_reply(struct admin_call *c, int status)
+static bool takes_reply(struct admin_call *c, int status)
 {
     struct admin_repeat *r = c->repeat;
     const bool is_temporary = status == 429 || status >= 500;
-    if (r == NULL || r->phase != RUNS || is_temporary)
+    if (r->phase != RUNS || is_temporary)
         return false;
     /* The answer may point into the route's stack and state. */
     yyjson_mut_val *answer = yyjson_mut_val_mut_copy(c->doc, c->out);
@@ -446,3 +449,9 @@ bool admin_repeat_takes_reply(struct admin_call *c, int status)
         look(c);
     return true;
 }
+
+static const struct admin_watcher watcher = {.has_steps = has_steps,
+                                             .before_command = stamp,
+                                             .takes_result = takes_result,
+                                             .takes_reply = takes_reply,
+                                             .release = release};

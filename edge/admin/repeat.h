@@ -38,17 +38,6 @@ void admin_repeat_begin(struct admin_call *c, void (*run)(struct admin_call *c),
 const uint8_t *admin_repeat_seed(const struct admin_call *c);
 /* Marks the next command as the decisive one. It does nothing if `draft` is NULL. */
 void admin_repeat_draft(struct admin_call *c, yyjson_mut_val *draft);
-
-/* ---- for call.c and port.c ---- */
-
-/* Returns whether the request has changed something. It then goes on even if its client has left. */
-bool admin_repeat_has_steps(const struct admin_call *c);
-/* Names the attempt in the head of c->command. */
-void admin_repeat_stamp(struct admin_call *c);
-/* Both return true if they take over the call, which then ends without its route. */
-bool admin_repeat_takes_result(struct admin_call *c, const struct proto_result *result);
-bool admin_repeat_takes_reply(struct admin_call *c, int status);
-void admin_repeat_free(struct admin_call *c);
 /* Fails the calls that wait for another attempt, and lets the others end without the ledger. */
 void admin_repeat_stop_all(struct edge_admin *port);
 

@@ -91,8 +91,12 @@ test('F122_a_price_rollback_with_one_id_runs_once', async () => {
     for (const way of [[], ['--url', url, '--token-file', m.file('edit.token')]]) {
         await m.ctl('price', 'set', 'tern', '--input', '100');
         const words = ['price', 'rollback', '--id', (await m.ctl('uuid')).uuid, ...way];
-        await m.ctl(...words);
-        await assert.rejects(m.ctl(...words), /COMMAND_ID_REUSED/);
+        const first = await m.ctl(...words);
+        if (way.length === 0) {
+            await assert.rejects(m.ctl(...words), /COMMAND_ID_REUSED/);
+        } else {
+            assert.deepEqual(await m.ctl(...words), first);
+        }
         assert.equal((await m.ctl('price', 'show', 'tern')).input, '1.00');
     }
 });
