@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Fetches a node's *history*: the entries before its log's first one, as far as other nodes have
  * them. A seeded node lacks them, and so does one that has set a damaged part aside (log_cut.h).
- * The latter also reads its last backup and its archive, and copies only the entries that its kept
+ * The latter also reads its backups and its archive, and copies only the entries that its kept
  * segments lack (history_parts.h).
  *
  *   1. Copy    the entries into a log of their own, DATA/log/history-INDEX.
@@ -37,7 +37,8 @@ struct history_config {
     unsigned n_others;
     struct seed_link link;
     uint64_t gap;       /* Only the entries from here on are fetched; 0: all. */
-    const char *backup; /* These two directories come before the other nodes; NULL: none. */
+    const char *backup; /* These three directories come before the other nodes; NULL: none. */
+    const char *older_backup;
     const char *archive;
     bool adopts_kept;       /* Kept segments join the log, and are not copied. */
     bool trusts_kept;       /* An earlier attempt has read them, so this one need not. */

@@ -92,18 +92,26 @@ void history_sources_compare(struct history_sources *s, struct log_store *log)
     }
 }
 
+static struct archive *open_backup(const char *backup)
+{
+    char path[PATH_MAX];
+    struct archive *log = NULL;
+    struct store_why ignored;
+    if (!backup || archive_open(&log, files_path(backup, "log", path), ARCHIVE_READ, &ignored) != 0)
+        return NULL;
+    return log;
+}
+
 /* Files that cannot be opened, or are of another history, are no source. The daily job reports them. */
 static void open_local(struct history_sources *s)
 {
     const struct history_config *c = s->config;
-    char path[PATH_MAX];
     struct store_why ignored;
-    if (c->backup &&
-        archive_open(&s->local[0], files_path(c->backup, "log", path), ARCHIVE_READ, &ignored) != 0)
-        s->local[0] = NULL;
+    s->local[0] = open_backup(c->backup);
+    s->local[1] = open_backup(c->older_backup);
     if (c->archive &&
-        archive_history_of(&s->local[1], c->archive, &c->id.cluster, c->log, &ignored) != 0)
-        s->local[1] = NULL;
+        archive_history_of(&s->local[2], c->archive, &c->id.cluster, c->log, &ignored) != 0)
+        s->local[2] = NULL;
     history_sources_compare(s, c->log);
 }
 
@@ -137,7 +145,7 @@ uint64_t history_sources_reach(const struct history_sources *s, struct log_range
             oldest = MIN(oldest, s->first[i]);
     if (s->overlap)
         oldest = MIN(oldest, log_store_first(s->overlap));
-    for (unsigned turn = 0; turn < 2 * HISTORY_LOCAL_SOURCES; turn++) {
+    for (unsigned turn = 0; turn < HISTORY_LOCAL_SOURCES * HISTORY_LOCAL_SOURCES; turn++) {
         const struct archive *a = s->local[turn % HISTORY_LOCAL_SOURCES];
         if (oldest > 1 && has_entries(a, oldest - 1, oldest - 1))
             oldest = archive_first(a);

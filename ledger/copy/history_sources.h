@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The sources of old log entries, for history.c: a backup, the archive, and the other nodes. It asks
+ * The sources of old log entries, for history.c: backups, the archive, and the other nodes. It asks
  * only `hello` and `entries` (seed_messages.h), which nodes of every version answer. All calls block.
  */
 #ifndef HOLDFAST_LEDGER_COPY_HISTORY_SOURCES_H
@@ -9,7 +9,7 @@
 #include "ledger/store/archive.h"
 #include "ledger/store/log_damage.h"
 
-enum { HISTORY_LOCAL_SOURCES = 2 };
+enum { HISTORY_LOCAL_SOURCES = 3 };
 
 struct history_sources {
     const struct history_config *config;
@@ -17,7 +17,8 @@ struct history_sources {
     /* For each of config->others, its first entry. It is end + 1 if the node has none of the wanted
      * entries, and 0 if the node does not answer. */
     uint64_t first[SEED_OTHERS_MAX];
-    struct archive *local[HISTORY_LOCAL_SOURCES]; /* the backup's log and the archive; NULL: none */
+    struct archive
+        *local[HISTORY_LOCAL_SOURCES]; /* the backups' logs and the archive; NULL: none */
     /* A kept segment that overlaps the node's log cannot join it, so it is a source. NULL: none. */
     struct log_store *overlap;
     struct store_why silence; /* why a node does not answer; "": all answer */

@@ -89,7 +89,8 @@ static int from_best_start(struct daily_job *j, struct daily_audit *out, struct 
     }
     if (can_prove_more || can_begin_at_entry_1(j))
         return daily_replay(j, NULL, j->record.digest, why);
-    if (!j->accepts_gap && (j->record.index > 0 || j->n_earlier > 0))
+    const bool is_known_gap = j->has_gap || j->accepts_gap;
+    if (!is_known_gap && (j->record.index > 0 || j->n_earlier > 0))
         (void)store_why_set(&j->flaw, 0,
                             "the audits have a gap before entry %" PRIu64
                             ", because the last backup or the entries after it are missing",

@@ -5,6 +5,7 @@
 #include "ledger/copy/seed_client.h"
 #include "ledger/daily/schedule.h"
 #include "ledger/store/files.h"
+#include "ledger/store/repairs.h"
 #include "proto/base/clock.h"
 
 #include <errno.h>
@@ -62,10 +63,28 @@ static int note_drift(struct daily_job *j, struct store_why *why)
     return store_why_set(why, -EBADMSG, "its audit has found drift");
 }
 
+/* A gap stops no backup, but each run names it until it is closed or accepted. */
+static void note_gap(struct daily_job *j)
+{
+    struct daily_record *r = &j->record;
+    if (!j->has_gap) {
+        r->before_gap[0] = '\0';
+        return;
+    }
+    const bool continues_last_backup = j->shared.backup != NULL;
+    if (!continues_last_backup && !r->before_gap[0])
+        memcpy(r->before_gap, r->backup, sizeof r->before_gap);
+    if (!j->flaw.text[0])
+        (void)store_why_set(&j->flaw, 0,
+                            "the log has a gap at a damaged segment. Wait for its repair, or "
+                            "accept it with --clear-drift");
+}
+
 static void note_success(struct daily_job *j, const struct daily_audit *audit)
 {
     struct daily_record *r = &j->record;
     const struct backup_manifest *m = &j->fresh.m;
+    note_gap(j);
     r->state = j->flaw.text[0] ? DAILY_FLAWED : DAILY_OK;
     r->problem = j->flaw;
     r->due_us = daily_next_start(j->config, base_wall_us());
@@ -88,6 +107,7 @@ static int run_steps(struct daily_job *j, struct store_why *why)
     if (rv)
         return rv;
     daily_folder_read(j);
+    j->has_gap = log_gap_read(j->config->data).first != 0;
     rv = back_up(j, why);
     if ((rv == -EUCLEAN || rv == -ERANGE) && !damage_find_in_state(j->config->data, why))
         (void)damage_find_in_log(j->config->data, why);

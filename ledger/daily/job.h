@@ -38,6 +38,7 @@ struct daily_job {
     char folder[DAILY_FOLDER_MAX];
     bool clears_drift;
     bool accepts_gap; /* The operator has just accepted a gap in the node's log. */
+    bool has_gap;     /* That log has a gap which the operator has not accepted. */
     struct daily_record record;
     struct archive *archive;                   /* of the node; NULL: none that can be read */
     struct daily_backup earlier[DAILY_STARTS]; /* good backups, the last one first */
@@ -100,7 +101,7 @@ bool daily_log_is_copied(const struct daily_job *j, const struct daily_backup *o
 bool daily_log_is_at_hand(const struct daily_job *j, const struct daily_backup *old);
 
 /* own_log.c. Call it when j->fresh is taken. It reads the next portion of the node's log, and marks
- * damage. -EUCLEAN: the log is damaged, or has a gap that the operator has not accepted. */
+ * damage. -EUCLEAN: the log is damaged. */
 int daily_own_log_check(struct daily_job *j, struct store_why *why);
 
 /* room.c. Both return -ENOSPC if the run is to be skipped. `replaced` is the path of a backup

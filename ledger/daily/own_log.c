@@ -9,7 +9,6 @@
 #include "ledger/store/files.h"
 #include "ledger/store/log_damage.h"
 #include "ledger/store/log_mark.h"
-#include "ledger/store/repairs.h"
 
 #include <errno.h>
 #include <sys/param.h>
@@ -37,7 +36,7 @@ static int reread_portion(struct daily_job *j, const char *dir, struct store_why
     return rv;
 }
 
-static int reread(struct daily_job *j, struct store_why *why)
+int daily_own_log_check(struct daily_job *j, struct store_why *why)
 {
     char dir[PATH_MAX];
     int hold = -1;
@@ -50,13 +49,4 @@ static int reread(struct daily_job *j, struct store_why *why)
     if (rv == -EUCLEAN)
         return damage_report_log(j->config->data, why);
     return rv;
-}
-
-int daily_own_log_check(struct daily_job *j, struct store_why *why)
-{
-    if (log_gap_read(j->config->data).first != 0)
-        return store_why_set(why, -EUCLEAN,
-                             "the log has a gap at a damaged segment, so the new backup is not "
-                             "audited. Wait for its repair, or accept it with --clear-drift");
-    return reread(j, why);
 }

@@ -21,6 +21,7 @@ enum { FILE_MAX = 16384 };
 #define TEXTS(X)                                                                                   \
     X(problem, problem.text)                                                                       \
     X(backup, backup)                                                                              \
+    X(before_gap, before_gap)                                                                      \
     X(digest, digest)                                                                              \
     X(drift, drift.text)                                                                           \
     X(fork, fork) X(archive_damage, archive_damage.text) X(archive_loss, archive_loss.text)

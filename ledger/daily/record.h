@@ -30,6 +30,8 @@ struct daily_record {
     struct store_why archive_damage, archive_loss; /* what the last reading of it has found */
     struct store_why drift;                        /* the first finding that nobody has cleared */
     char fork[DAILY_PATH_MAX]; /* the newest backup that the log does not continue; "": none */
+    /* The last good backup before an open gap in the log. The node may repair the log from it. */
+    char before_gap[DAILY_PATH_MAX];
 };
 
 /* Returns whether a folder for backups is not beside the node's data, where `setup` puts it. */

@@ -67,13 +67,16 @@ static bool on_progress(void *ctx, const char *step, uint64_t done, uint64_t tot
     return !h->cancelled;
 }
 
-/* Once a copy has not fitted, attempts in turn leave out nothing, the backup, and the archive, too. */
+/* Once a copy has not fitted, attempts in turn leave out nothing, the backups, and the archive, too. */
 static void add_local_sources(const struct history_thread *h, struct daily_record *daily,
                               struct history_config *config)
 {
     const unsigned left_out = h->attempt.turn % 3;
-    if (left_out < 1 && daily_record_read(h->config, daily) == 0 && daily->backup[0])
+    if (left_out < 1 && daily_record_read(h->config, daily) == 0 && daily->backup[0]) {
         config->backup = daily->backup;
+        if (daily->before_gap[0])
+            config->older_backup = daily->before_gap;
+    }
     if (left_out < 2)
         config->archive = h->config->archive;
 }

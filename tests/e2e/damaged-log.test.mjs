@@ -127,20 +127,20 @@ test('a single node repairs its log from the backup, or names the gap', async (t
         assert.doesNotMatch(saved.stderr, /entries after/);
         assert.equal(saved.orgs, await orgs());
     });
-    await t.test('the node serves on, and the gap fails the check and the audit until it is accepted', async () => {
+    await t.test('the node serves on, and the gap fails the check and the daily job until it is accepted', async () => {
         const before = await orgs(), repaired = await lines('repaired');
         await restart();
         assert.equal(await orgs(), before);
         assert.match((await lines('damage'))[0].text, /^The log of node 1 has a gap: .* entries 1 to \d+/);
         await daily.work();
-        const failed = await daily.attempt();
-        assert.deepEqual([failed.state, failed.backup], ['failed', complete.backup]);
-        assert.match(failed.problem, /has a gap/);
+        const flawed = await daily.attempt();
+        assert.deepEqual([flawed.status, flawed.state, flawed.assumed], [1, 'flawed', flawed.index]);
+        assert.match(flawed.problem, /has a gap/);
         assert.match((await cluster.ledger('backup', 1, '--to', join(cluster.dir, 'with-gap'))).stderr, /lacks the entries before \d+/);
         assert.equal((await cluster.tryCtl('status', '--check')).status, NEEDS_ATTENTION);
         assert.ok((await node.faults()).some(({ kind }) => kind === 'damage'));
         const accepted = await daily.day({ args: ['--clear-drift'] });
-        assert.equal(accepted.assumed, accepted.index);
+        assert.equal(accepted.assumed, flawed.index);
         assert.deepEqual(await node.faults(), []);
         await daily.day();
         await daily.day();
