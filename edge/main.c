@@ -36,6 +36,7 @@
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/base/descriptors.h"
+#include "proto/base/invariant.h"
 #include "proto/base/log.h"
 #include "proto/base/started.h"
 #include "proto/client/recall.h"
@@ -664,6 +665,7 @@ static int use_config(struct edge *edge, const struct args *args, bool checks)
         status = recover(edge->config, args);
     } else {
         base_log_open("holdfast-edge", edge->config->debug_log ? BASE_LOG_DEBUG : BASE_LOG_INFO);
+        base_invariants_read_environment();
         status = serve(edge, args_text(args, "config"));
     }
     edge_config_free(edge->config);

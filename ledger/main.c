@@ -9,6 +9,7 @@
 #include "ledger/prepare.h"
 #include "ledger/server/memory.h"
 #include "ledger/server/server.h"
+#include "proto/base/invariant.h"
 #include "proto/base/log.h"
 #include "proto/net/revoked.h"
 #include "proto/net/tls.h"
@@ -325,6 +326,7 @@ int main(int argc, char **argv)
         sigaddset(&hangup, SIGHUP);
         (void)pthread_sigmask(SIG_BLOCK, &hangup, NULL);
         base_conf_warn_in_log();
+        base_invariants_read_environment();
     }
     if (reads_config(&args) && node_config_load(&config, args_text(&args, "config"), error) != 0) {
         args_error(&args, "config", error);

@@ -34,7 +34,18 @@ function(hf_node_test name file)
     endif()
 endfunction()
 
+option(HOLDFAST_ALL_TESTS "Also build what only 'tests/run --all' and the benchmarks use" OFF)
+
+# These run as in production.
 add_subdirectory(preload)
+if(HOLDFAST_ALL_TESTS)
+    add_subdirectory(bench)
+    add_subdirectory(level)
+endif()
+
+# Every program from here on checks the invariants of the money path.
+add_library(test_invariants_on OBJECT invariants.c)
+link_libraries($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:test_invariants_on>)
 add_subdirectory(unit)
 add_subdirectory(http)
 add_subdirectory(sim)
@@ -44,11 +55,7 @@ add_subdirectory(replay)
 add_subdirectory(chaos)
 add_subdirectory(scan)
 add_subdirectory(released)
-
-option(HOLDFAST_ALL_TESTS "Also build what only 'tests/run --all' and the benchmarks use" OFF)
 if(HOLDFAST_ALL_TESTS)
     add_subdirectory(lint)
-    add_subdirectory(bench)
     add_subdirectory(fuzz)
-    add_subdirectory(level)
 endif()

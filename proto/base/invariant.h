@@ -17,7 +17,8 @@
  * clears it. Change it only while no other thread runs. */
 extern bool base_invariants_on;
 
-/* Turns invariants on if HOLDFAST_TEST_INVARIANTS is 1. That is for end-to-end tests. */
+/* Turns invariants on if HOLDFAST_TEST_INVARIANTS is 1, and logs that. Only a serving node or edge
+ * calls this, for end-to-end tests. So no tool that judges a log or a backup can abort. */
 void base_invariants_read_environment(void);
 
 /* Calls a function that only states invariants. */

@@ -8,10 +8,10 @@ import test, { after } from 'node:test';
 import { Cluster } from '../e2e/lib/cluster.mjs';
 import { Load } from '../e2e/lib/load.mjs';
 import { Tenant, importPrices, nodesAgree, priced } from '../e2e/lib/tenant.mjs';
-import { program } from '../e2e/lib/place.mjs';
+import { WITHOUT_INVARIANTS, program } from '../e2e/lib/place.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 
-const cluster = await Cluster.start({ after });
+const cluster = await Cluster.start({ after }, { env: WITHOUT_INVARIANTS });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '10000' });
 const key = await tenant.key('k');

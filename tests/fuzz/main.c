@@ -3,6 +3,7 @@
  * then ROUNDS mutations of each, from a fixed seed (the same on every run). A failing input is
  * written beside the working directory and named. fuzzcase-NAME FOLDER|FILE [ROUNDS]
  */
+#include "proto/base/invariant.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <dirent.h>
@@ -104,6 +105,7 @@ int main(int argc, char **argv)
         (void)fprintf(stderr, "usage: %s FOLDER|FILE [ROUNDS]\n", argv[0]);
         return 2;
     }
+    CHECK(base_invariants_on);
     (void)signal(SIGABRT, on_abort);
     if (!S_ISDIR(st.st_mode)) {
         run_file(argv[1], rounds);

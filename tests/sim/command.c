@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/sim/command.h"
+#include "proto/base/invariant.h"
 
 #include <getopt.h>
 #include <inttypes.h>
@@ -55,6 +56,7 @@ static void choose(unsigned i)
 {
     mutant = &program->mutants[i];
     program->choose(i);
+    base_invariants_on = false; /* A mutant tests the simulator's own checks. */
 }
 
 static bool choose_by_name(const char *name)
@@ -171,6 +173,7 @@ int command_main(const struct command_program *p, int argc, char **argv)
     c.hints = p->hints;
     c.ratio = p->ratio;
     program = p;
+    CHECK(base_invariants_on);
     if (!parse(argc, argv, &c)) {
         (void)fprintf(stderr, usage, p->name, p->about);
         return 2;

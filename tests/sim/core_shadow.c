@@ -17,6 +17,7 @@
 #include "campaign.h"
 #include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/record.h"
+#include "proto/base/invariant.h"
 #include "proto/rules/money.h"
 #include "shadow_children.h"
 #include "shadow_world.h"
@@ -553,6 +554,8 @@ int main(int argc, char **argv)
     }
     const struct campaign c = {.program = "core-shadow", .jobs = 1, .run = run_of_family};
     w.mutants = mutants != 0;
+    CHECK(base_invariants_on);
+    base_invariants_on = !w.mutants; /* A mutant tests the shadow. */
     if (w.mutants) {
         family = &families[mutants - 1];
         return family->survive(&c, (unsigned)seeds) > 0;

@@ -4,6 +4,7 @@
  * wrong answers. From then on it may answer nothing, must stop, and must stay down until the
  * operator has rebuilt its state.
  */
+#include "proto/base/invariant.h"
 #include "tests/sim/world.h"
 
 #include "ledger/core/account.h"
@@ -122,6 +123,7 @@ void lies_strike(struct sim_node *n)
         return;
     n->lies = true;
     w->lied = true;
+    base_invariants_on = false; /* The cluster itself must find the wrong state. */
     w->counters.states_spoiled++;
     if (memory || !n->up || sim_permille(&w->random, 300))
         return;
@@ -139,6 +141,7 @@ bool lies_strike_last(struct sim_world *w)
             return false;
     struct sim_node *n = &w->node[1 + sim_below(&w->random, (unsigned)w->n)];
     n->lies = w->lied = spoil_memory(n);
+    base_invariants_on = false;
     w->counters.states_spoiled += n->lies;
     return n->lies;
 }

@@ -214,7 +214,7 @@ static struct edge_event reserve(struct call *c)
 {
     const struct edge_money *m = &c->money;
     if (c->client->is_neighbour)
-        return (struct edge_event){.kind = EDGE_ON_granted};
+        return (struct edge_event){.kind = EDGE_ON_granted, .granted.nanos = m->bound.amount_nanos};
     check_reserve(c);
     const bool lacked_notes = !c->had[MISHAP_late_note] && mishap_strikes(c, MISHAP_late_note);
     const enum edge_excess excess = lacked_notes ? add_excess(c) : EDGE_EXCESS_NONE;

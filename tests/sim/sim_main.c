@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfast-sim: runs one seed and reports its figures; the list of mutants.
  */
+#include "proto/base/invariant.h"
 #include "tests/sim/command.h"
 #include "tests/sim/world.h"
 
@@ -49,7 +50,9 @@ static bool run_seed(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES])
 {
     struct sim_world *w = &world;
     base_log_open("holdfast-sim", w->trace ? BASE_LOG_ERROR : BASE_LOG_ERROR + 1);
+    const bool had_invariants = base_invariants_on;
     sim_run(w, seed);
+    base_invariants_on = had_invariants; /* lies.c turns them off. */
     bool failed = w->failed;
     if (failed)
         command_failed(seed, w->now_ms, w->failure);

@@ -13,6 +13,13 @@ export const root = resolve(import.meta.dirname, '../../..');
 export const NO_PRICE_UPDATES = { HOLDFAST_PRICES_URL: 'http://127.0.0.1:9/prices.json', HOLDFAST_PRICE_TIMER: 'off' };
 Object.assign(process.env, NO_PRICE_UPDATES);
 
+/** Nodes and edges check the invariants of the money path in tests, but not in benchmarks. */
+if (process.argv[1]?.endsWith('.test.mjs')) {
+    process.env.HOLDFAST_TEST_INVARIANTS = '1';
+}
+/** The environment of a node whose books a test falsifies. */
+export const WITHOUT_INVARIANTS = { HOLDFAST_TEST_INVARIANTS: '' };
+
 /** The path of a program: from HOLDFAST_BIN, or the first build that has it. */
 export function program(name) {
     const folders = process.env.HOLDFAST_BIN
