@@ -97,7 +97,8 @@ test('F123 a customer whose ID is the number of another key runs out, upgrades a
 
     const bill = await until('the invoice to have all calls', async () => {
         const made = await backend.invoice(customer, 'this');
-        return made.lines[0]?.calls === 3 && made;
+        assert.deepEqual(made.lines.map((/** @type {any} */ line) => line.amount).sort(), ['0.60', '1.20']);
+        return made;
     });
     assert.deepEqual([bill.total, bill.final], ['1.80', false]);
     assert.equal((await backend.invoice(other, 'this')).total, '0.00');
