@@ -246,6 +246,8 @@ test('F123 a request that was cut off between two commands goes on, unless other
 });
 
 test('F123 a retried edit with a command id does not undo a start from zero', async () => {
+    assert.equal(await call((await api.ok('key/create', { label: 'early' })).api_key), 200);
+    await org.quiet();
     const { budget } = await api.ok('budget/put', { scope: 'org', window: 'weekly', limit: '400', label: 'zero', from_zero: true });
     const sameId = api.with({ 'x-holdfast-command-id': (await api.ok('uuid')).uuid });
     const body = { budget, window: 'weekly', limit: '300' };
