@@ -34,11 +34,11 @@ assert.equal(install, 'npm install openapi-fetch standardwebhooks');
 symlinkSync(join(root, 'tests/e2e/node_modules'), join(cluster.dir, 'node_modules'));
 const { stdout } = await type(cluster, [
     ...linesUnder(GUIDE, 'Set up tiers').map((line) => line.replace('http://127.0.0.1:7480', cluster.made.web).replace('https://app.example.com/holdfast', hookUrl)),
-    generate.replace('npx ', `${join(root, 'tests/lint/node_modules/.bin')}/`),
     'echo "$HOLDFAST_TOKEN $HOLDFAST_ADMIN_URL $WEBHOOK_SECRET"',
 ].join('\n'));
 const [token, url, secret] = stdout.trim().split('\n').at(-1).split(' ');
 Object.assign(process.env, { HOLDFAST_TOKEN: token, HOLDFAST_ADMIN_URL: url, WEBHOOK_SECRET: secret });
+await run('bash', ['-ec', generate.replace('npx ', `${join(root, 'tests/lint/node_modules/.bin')}/`)], { cwd: cluster.dir, env: { HOLDFAST_ADMIN_URL: url } });
 const [, source] = /^```ts\n(.*?)^```$/ms.exec(readFileSync(join(root, 'docs', GUIDE), 'utf8')) ?? assert.fail('the guide has no program');
 writeFileSync(join(cluster.dir, 'customers.mts'), source);
 const backend = await import(join(cluster.dir, 'customers.mts'));

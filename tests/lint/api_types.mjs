@@ -8,7 +8,8 @@ import openapiTS, { astToString } from 'openapi-typescript';
 const description = JSON.parse(await text(process.stdin), (key, value) => (key === 'required' && value.length === 0 ? undefined : value));
 for (const [name, schema] of Object.entries(description.components.schemas)) {
     if (/(Response|Row)$/.test(name)) {
-        delete (schema.allOf?.[1] ?? schema).required;
+        const own = schema.allOf?.[1] ?? schema;
+        own.required = Object.keys(own.properties ?? {});
     }
 }
 process.stdout.write(astToString(await openapiTS(description, { propertiesRequiredByDefault: true })));
