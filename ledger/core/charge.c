@@ -279,9 +279,12 @@ static void tell(const struct core_charging *p)
     core_call_tell(p->m, p->org, &call);
 }
 
-static void pay_preconditions(const struct core_charging *p)
+/* Notes the accounts for pay_postconditions. */
+__attribute__((noinline)) static void pay_preconditions(const struct core_charging *p,
+                                                        struct core_balances *before)
 {
     const struct core_charge *ch = p->ch;
+    memcpy(before->account, p->org->account, sizeof before->account);
     core_org_invariants(p->m, p->org);
     core_hold_invariants(p->m, p->org, p->h);
     CORE_INVARIANT(p->m, ch->cost >= 0 && ch->fee >= 0);
@@ -289,7 +292,8 @@ static void pay_preconditions(const struct core_charging *p)
     CORE_INVARIANT(p->m, ch->paid_cost == 0 && ch->paid_fee == 0 && ch->released == 0);
 }
 
-static void pay_postconditions(const struct core_charging *p, const struct core_balances *before)
+__attribute__((noinline)) static void pay_postconditions(const struct core_charging *p,
+                                                         const struct core_balances *before)
 {
     if (p->m->failed)
         return;
@@ -330,8 +334,7 @@ void core_charge_pay(struct core_machine *m, const struct proto_uuid *org_id, st
     const struct core_charging p = {
         .m = m, .org_id = org_id, .id = id, .org = org, .h = h, .ch = ch};
     struct core_balances before;
-    memcpy(before.account, org->account, sizeof before.account);
-    INVARIANTS(pay_preconditions(&p));
+    INVARIANTS(pay_preconditions(&p, &before));
     if (ch->cost + ch->fee > core_hold_granted(h))
         ch->flags |= PROTO_FLAG_OVERRUN;
     switch (h->state) {

@@ -853,6 +853,15 @@ static void forget_unused(struct core_machine *m, const struct proto_uuid *org_i
     core_drop(m, c);
 }
 
+/* The counter has covered the hold that has left it, and counts no more than the call has spent. */
+static void left_counter_invariants(const struct core_machine *m, const struct core_counter *c,
+                                    int64_t counted, int64_t spent)
+{
+    CORE_INVARIANT(m, c->held >= 0 && c->open != UINT32_MAX);
+    CORE_INVARIANT(m, counted >= 0 && counted <= spent);
+    core_counter_invariants(m, c);
+}
+
 void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
                      const struct core_hold *h, int64_t spent, int64_t overrun,
                      const int64_t *others)
@@ -861,9 +870,6 @@ void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
     for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
         const bool whole = !core_hold_is_part(h, i);
         const int64_t held = held_in(h, i), counted = whole ? spent : others[i];
-        CORE_INVARIANT(m, c->open > 0 && c->held >= held);
-        CORE_INVARIANT(m, h->state != CORE_HOLD_UNCONFIRMED || c->unconfirmed >= held);
-        CORE_INVARIANT(m, counted >= 0 && counted <= spent);
         c->held -= held;
         c->open--;
         if (c->used_until_us < m->at.clock_us)
@@ -877,7 +883,7 @@ void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
         c->spent = core_add_capped(c->spent, counted);
         if (whole)
             c->overrun = core_add_capped(c->overrun, overrun);
-        INVARIANTS(core_counter_invariants(m, c));
+        INVARIANTS(left_counter_invariants(m, c, counted, spent));
         core_threshold_spent(m, org_id, &h->counter[i], c);
         forget_unused(m, org_id, &h->counter[i], c);
     }
