@@ -26,11 +26,13 @@ static yyjson_mut_val *add_effect(struct admin_advice *a, const struct admin_not
                                   const char *text)
 {
     struct admin_preview *p = a->task->preview;
-    if (p == NULL || yyjson_mut_obj_get(a->out, "effects") != p->effects)
+    if (p == NULL || p->told == NULL || yyjson_mut_obj_get(a->out, "effects") != p->told)
         return NULL;
     const size_t n = yyjson_mut_arr_size(p->effects);
     preview_effect(p, effect, "%s", text);
-    return yyjson_mut_arr_get(p->effects, n);
+    yyjson_mut_val *added = yyjson_mut_val_mut_copy(p->doc, yyjson_mut_arr_get(p->effects, n));
+    yyjson_mut_arr_append(p->told, added);
+    return added;
 }
 
 void advice_effect(struct admin_advice *a, const struct admin_notice *effect, const char *format,

@@ -57,7 +57,8 @@ void admin_preview_tell(struct admin_task *t, const struct proto_result *result)
     }
     if (yyjson_mut_obj_get(t->out, "existed") == NULL || p->existed)
         admin_put(p->doc, t->out, "existed", yyjson_mut_bool(p->doc, p->existed));
-    write_lists(t, preview_changes(p), yyjson_mut_val_mut_copy(p->doc, p->effects));
+    p->told = yyjson_mut_val_mut_copy(p->doc, p->effects);
+    write_lists(t, preview_changes(p), p->told);
 }
 
 bool admin_preview_redefines_budget(const struct admin_task *t)

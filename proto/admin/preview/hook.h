@@ -69,6 +69,7 @@ struct admin_preview {
     const struct admin_field *columns;   /* Of the record. NULL: it could not be read. */
     unsigned done;                       /* The number of hooks that have finished. */
     yyjson_mut_val *effects;
+    yyjson_mut_val *told; /* The answer's copy of `effects`, to which the advice adds. */
     bool asks; /* One of the effects does. */
     struct {
         int status;
