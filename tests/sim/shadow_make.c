@@ -677,8 +677,8 @@ static void make_budget(unsigned org)
     if (shadow_level(&w.shadow) >= 19 && !only_credit_binds(org) &&
         one_in(shadow_level(&w.shadow) >= 20 ? 2 : 8))
         make_tier(o, v);
-    if (shadow_level(&w.shadow) >= 20 && !only_credit_binds(org) && !v->invited &&
-        one_in(shadow_level(&w.shadow) >= 21 ? 4 : 30))
+    else if (shadow_level(&w.shadow) >= 20 && !only_credit_binds(org) && !v->invited &&
+             one_in(shadow_level(&w.shadow) >= 21 ? 3 : 30))
         make_key_default(o, v);
     v->forecast_alert = later_field(6);
     if (v->given && later_field(6))

@@ -41,7 +41,7 @@ function offering(name, label, scope, more) {
         if (!asked) {
             asked = true;
             const rows = await getAll('usage', { by: scope, top: OFFERED_MAX, since: OFFERED_SINCE, partial: true }).catch(() => []);
-            offers.append(...rows.map((row) => row[scope]).filter((value) => value && value !== '(too many names)')
+            offers.append(...rows.map((row) => row[/** @type {'customer'} */ (scope)]).filter((value) => value && value !== '(too many names)')
                 .map((value) => h('option', { value })));
         }
     };
