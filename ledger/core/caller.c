@@ -72,6 +72,13 @@ static enum proto_code refusal_of_key(struct page *p, const struct core_subject 
     return PROTO_OK;
 }
 
+/* Money that calls hold may come back, so the balance does not yet refuse every call. */
+static bool has_no_money(const struct core_org *org)
+{
+    return org->credit_line != PROTO_NO_LIMIT && core_spendable(org) <= 0 &&
+           org->account[CORE_HELD] == 0;
+}
+
 /* These are the checks of reserve.c that depend on no model and no amount, in the same order. */
 static enum proto_code refusal_of(struct page *p, const struct core_subject *s)
 {
@@ -88,6 +95,8 @@ static enum proto_code refusal_of(struct page *p, const struct core_subject *s)
     core_budget_match(p->m, s, &matches);
     if (matches.overflow)
         return PROTO_QUOTA_EXCEEDED;
+    if (has_no_money(p->org))
+        return PROTO_INSUFFICIENT_CREDIT;
     return PROTO_OK;
 }
 

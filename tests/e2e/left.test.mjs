@@ -218,6 +218,17 @@ test('F123 key show names the refusal that every call gets', async () => {
     }
 });
 
+test('F123 key show says that nothing is left once the organisation’s balance is spent', async () => {
+    const tenant = await Tenant.create(cluster, 'broke', { deposit: '0.02' });
+    await tenant.budget('key', '*', '5');
+    const { api_key: secret } = await tenant.key('app');
+    assert.equal((await tenant.ctl('key', 'show', 'app')).refusal, null);
+    assert.equal(await served(secret, 3), 2);
+    await tenant.quiet();
+    const shown = await tenant.ctl('key', 'show', 'app');
+    assert.deepEqual([shown.refusal, shown.left, shown.budgets[0].left], ['INSUFFICIENT_CREDIT', '0.00', '4.98']);
+});
+
 test('F123 of two budgets that are used up, the later reset counts', async () => {
     const { admin, put } = await found('resets');
     const { api_key: secret } = await admin.ok('key/create', { label: 'app', customer: 'ann' });
