@@ -2,6 +2,7 @@
 #include "edge/exchange/span_names.h"
 
 #include "edge/base/config.h"
+#include "proto/base/clock.h"
 
 #include <stdlib.h>
 #include <sys/queue.h>
@@ -19,11 +20,28 @@ struct names {
 struct trace_names {
     struct trace_exporter *exporter;
     struct names names;
-    bool asking, released;
+    uint64_t key; /* The first bytes of the key's hash. */
+    bool is_child, asking, released;
     STAILQ_HEAD(, waiting_span) waiting;
 };
 
+/* A lasting key that fixed no name when the ledger last answered. */
+struct plain_key {
+    uint64_t key, seen_ms;
+};
+
 static _Thread_local unsigned open_questions;
+static _Thread_local struct plain_key plain_keys[TRACE_PLAIN_KEYS];
+
+static struct plain_key *place_of(const struct trace_names *n)
+{
+    return &plain_keys[n->key % TRACE_PLAIN_KEYS];
+}
+
+static bool was_plain(const struct trace_names *n)
+{
+    return !n->is_child && place_of(n)->key == n->key;
+}
 
 static void replace(char name[PROTO_NAME_MAX + 1], struct proto_str by)
 {
@@ -39,6 +57,8 @@ struct trace_names *trace_names_new(struct trace_exporter *exporter, const struc
     if (n == NULL)
         return NULL;
     n->exporter = exporter;
+    n->key = base_get_be(r->cred.b, sizeof n->key);
+    n->is_child = r->is_child;
     STAILQ_INIT(&n->waiting);
     replace(n->names.customer, proto_str_of(r->call.customer));
     replace(n->names.env, proto_str_of(r->env));
@@ -67,14 +87,24 @@ void trace_names_export(struct trace_names *n, struct otlp_message *span)
     trace_exporter_add(n->exporter, span);
 }
 
-static bool take_fixed(struct names *names, const struct ledger_answer *a)
+static bool take_of_key(struct trace_names *n, struct proto_reader *row)
 {
-    struct proto_str bytes;
-    struct proto_child_row child;
-    if (a->outcome != LEDGER_ANSWERED || a->answer == NULL || !proto_answer_row(a->answer, &bytes))
+    struct proto_key_row key;
+    if (!proto_key_row_get(row, &key))
         return false;
-    struct proto_reader reader = proto_reader_over(bytes.p, bytes.n);
-    if (!proto_child_row_get(&reader, &child))
+    replace(n->names.customer, key.customer);
+    replace(n->names.env, key.env);
+    if (key.customer.n == 0 && key.env.n == 0)
+        *place_of(n) = (struct plain_key){n->key, base_mono_ms()};
+    else if (was_plain(n))
+        *place_of(n) = (struct plain_key){0};
+    return true;
+}
+
+static bool take_of_child(struct names *names, struct proto_reader *row)
+{
+    struct proto_child_row child;
+    if (!proto_child_row_get(row, &child))
         return false;
     replace(names->customer, child.customer);
     replace(names->env, child.env);
@@ -84,13 +114,32 @@ static bool take_fixed(struct names *names, const struct ledger_answer *a)
     return true;
 }
 
-static void on_child(void *arg, const struct ledger_answer *a)
+static bool take_fixed(struct trace_names *n, const struct ledger_answer *a)
+{
+    struct proto_str bytes;
+    if (a->outcome != LEDGER_ANSWERED || a->answer == NULL || !proto_answer_row(a->answer, &bytes))
+        return false;
+    struct proto_reader row = proto_reader_over(bytes.p, bytes.n);
+    if (n->is_child)
+        return take_of_child(&n->names, &row);
+    return take_of_key(n, &row);
+}
+
+static void drop_doubtful(struct trace_names *n)
+{
+    if (n->is_child)
+        n->names = (struct names){0};
+    else if (!was_plain(n))
+        n->names.customer[0] = n->names.env[0] = '\0';
+}
+
+static void on_answer(void *arg, const struct ledger_answer *a)
 {
     struct trace_names *n = arg;
     open_questions--;
     n->asking = false;
-    if (!take_fixed(&n->names, a))
-        n->names = (struct names){0};
+    if (!take_fixed(n, a))
+        drop_doubtful(n);
     while (!STAILQ_EMPTY(&n->waiting)) {
         struct waiting_span *span = STAILQ_FIRST(&n->waiting);
         STAILQ_REMOVE_HEAD(&n->waiting, entry);
@@ -104,14 +153,18 @@ static void on_child(void *arg, const struct ledger_answer *a)
 void trace_names_ask(struct trace_names *n, struct ledger_client *ledger,
                      const struct edge_request *r)
 {
-    const struct proto_query query = {.head = {.kind = PROTO_QUERY_child, .cred = r->cred}};
+    if (was_plain(n) && base_mono_ms() - place_of(n)->seen_ms < TRACE_PLAIN_KEY_MS)
+        return;
+    struct proto_query query = {.head = {.kind = PROTO_QUERY_keys, .cred = r->cred}};
+    if (n->is_child)
+        query.head.kind = PROTO_QUERY_child;
     const unsigned timeout_ms = (unsigned)r->config->reserve_timeout_ms;
     n->asking = ledger != NULL && open_questions < TRACE_QUESTIONS_MAX &&
-                ledger_client_query(ledger, &query, false, timeout_ms, on_child, n) == 0;
+                ledger_client_query(ledger, &query, false, timeout_ms, on_answer, n) == 0;
     if (n->asking)
         open_questions++;
     else
-        n->names = (struct names){0};
+        drop_doubtful(n);
 }
 
 void trace_names_release(struct trace_names *n)

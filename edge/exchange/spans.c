@@ -99,7 +99,7 @@ static struct trace_names *find_names(const struct edge_exchange *x)
     if (t->names != NULL)
         return t->names;
     t->names = trace_names_new(x->ctx->exporter, &x->request);
-    if (t->names != NULL && x->request.is_child)
+    if (t->names != NULL)
         trace_names_ask(t->names, x->ctx->ledger, &x->request);
     return t->names;
 }

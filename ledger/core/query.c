@@ -88,8 +88,12 @@ static void answer(struct page *p, struct proto_query *q, int64_t now_us)
     if (now_us > core_now_us(m) && !reader->log_time)
         m->at.clock_us = core_on_clock(m, now_us);
     p->after = p->q->after < UINT32_MAX ? (uint32_t)p->q->after : UINT32_MAX;
-    if (q->head.kind == PROTO_QUERY_child && proto_uuid_none(&q->head.org))
-        q->head.org = core_authority_of(m, &q->head.cred).org;
+    const bool is_of_self = q->head.kind == PROTO_QUERY_child || q->head.kind == PROTO_QUERY_keys;
+    if (is_of_self && proto_uuid_none(&q->head.org)) {
+        const struct core_authority who = core_authority_of(m, &q->head.cred);
+        if (who.role == PROTO_ROLE_key || q->head.kind == PROTO_QUERY_child)
+            q->head.org = who.org;
+    }
     p->code = may_read(p, reader, q->usage.key);
     if (p->code == PROTO_FORBIDDEN)
         core_refusals_note(m, &p->who, asks_about_others(p));

@@ -127,6 +127,20 @@ test('F73_spans_have_the_names_that_a_child_key_has_fixed', async () => {
     }
 });
 
+test('F123_spans_have_the_customer_and_environment_of_a_bound_key', async () => {
+    const headers = { 'x-holdfast-agent': 'bot', 'x-holdfast-env': 'made-up' };
+    const bound = await tenant.key('bound', '--customer', 'ann', '--env', 'prod');
+    for (const [apiKey, customer, env] of [[bound.api_key, 'ann', 'prod'], [key.api_key, 'bob', 'made-up']]) {
+        for (let call = 0; call < 2; call++) {
+            const spans = await (await traced(chat('m', { user: 'bob' }), { apiKey, headers })).spans();
+            assert.equal(spans.length, 2);
+            for (const span of spans) {
+                has(span, { 'holdfast.customer': customer, 'holdfast.env': env, 'gen_ai.agent.name': 'bot' });
+            }
+        }
+    }
+});
+
 test('F73_a_try_has_the_id_model_and_finish_reasons_of_the_provider_in_each_api', async () => {
     const contents = [{ role: 'user', parts: [{ text: 'hi' }] }];
     for (const stream of [false, true]) {
