@@ -100,7 +100,7 @@ static void run_once(struct core_machine *m, struct core_command *x)
     if (core_repeat_refuses(m, x))
         return;
     if (core_dedup_find(m, x)) {
-        core_repeat_note(m, x, 0);
+        core_repeat_note_unchanged(m, x);
         return;
     }
     if (is_too_often(m, x) || (!proto_command_hot(kind) && core_trial_ends(x)))

@@ -210,6 +210,23 @@ void core_repeat_note(struct core_machine *m, const struct core_command *x, uint
     memcpy(r + 1, tail, tail_n);
 }
 
+void core_repeat_note_unchanged(struct core_machine *m, struct core_command *x)
+{
+    if (x->c->head.attempt.n == 0 || x->r->code != PROTO_OK)
+        return;
+    const bool counts = x->who.login != NULL && find(m, &x->c->head.attempt.e->key) == NULL;
+    const enum proto_code code = counts ? core_allowance_check(m, x) : PROTO_OK;
+    if (code != PROTO_OK) {
+        *x->r = (struct proto_result){.code = code};
+        return;
+    }
+    if (core_trial_ends(x))
+        return;
+    if (counts)
+        core_allowance_use(m, x);
+    core_repeat_note(m, x, 0);
+}
+
 /* ---- repeat_end ---- */
 
 static enum proto_code check_end(const struct proto_command *c)
@@ -230,13 +247,8 @@ static void run_end(struct core_machine *m, struct core_command *x)
 {
     if (core_repeat_refuses(m, x))
         return;
-    const bool counts = x->who.login != NULL && find(m, &x->c->head.attempt.e->key) == NULL;
-    core_answer(x, counts ? core_allowance_check(m, x) : PROTO_OK);
-    if (x->r->code != PROTO_OK || core_trial_ends(x))
-        return;
-    if (counts)
-        core_allowance_use(m, x);
-    core_repeat_note(m, x, 0);
+    core_answer(x, PROTO_OK);
+    core_repeat_note_unchanged(m, x);
 }
 
 const struct core_handler core_handle_repeat_end = {

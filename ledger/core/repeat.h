@@ -13,6 +13,9 @@ bool core_repeat_refuses(struct core_machine *m, struct core_command *x);
 /* Records the command as a step, if it was accepted and belongs to an attempt. `audits` is the
  * number of entries that the command has added to the audit trail. */
 void core_repeat_note(struct core_machine *m, const struct core_command *x, uint32_t audits);
+/* Does the same for a command that changes nothing else. As a first step, it costs its sender one
+ * change, and is refused if none is left. */
+void core_repeat_note_unchanged(struct core_machine *m, struct core_command *x);
 /* Returns the hash that the command would have without its attempt. So a command id that the caller
  * has chosen names the same command in every attempt. */
 struct core_short_hash core_repeat_digest(const struct core_command *x);

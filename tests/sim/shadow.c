@@ -682,8 +682,10 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
 {
     const unsigned kind = c->head.kind;
     const struct proto_hash *sender = by->login ? &by->login->root : &c->head.cred;
-    if (done_before(s, org, sender, c, digest, r))
+    if (done_before(s, org, sender, c, digest, r)) {
+        shadow_attempt_pay(s, by, c, r);
         return;
+    }
     shadow_code(r, by->login ? shadow_allowance(s, by, c) : PROTO_OK);
     if (r->code != PROTO_OK)
         return;

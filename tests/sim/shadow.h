@@ -876,6 +876,8 @@ void shadow_login_command(struct shadow *s, unsigned org, const struct shadow_se
 
 /* ---- shadow_repeats.c ---- */
 bool shadow_attempt_is_behind(struct shadow *s, const struct proto_command *c);
+void shadow_attempt_pay(struct shadow *s, const struct shadow_sender *by,
+                        const struct proto_command *c, struct proto_result *r);
 void shadow_repeat_end(struct shadow *s, const struct shadow_sender *by,
                        const struct proto_command *c, struct proto_result *r);
 void shadow_attempt_step(struct shadow *s, const struct proto_command *c,

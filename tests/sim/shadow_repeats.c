@@ -34,13 +34,24 @@ bool shadow_attempt_is_behind(struct shadow *s, const struct proto_command *c)
 }
 
 /* A request that has changed nothing costs its sender one change. */
+void shadow_attempt_pay(struct shadow *s, const struct shadow_sender *by,
+                        const struct proto_command *c, struct proto_result *r)
+{
+    if (c->head.attempt.n == 0 || r->code != PROTO_OK || !by->login ||
+        request_of(s, c->head.attempt.e)->steps > 0)
+        return;
+    const unsigned code = shadow_allowance(s, by, c);
+    if (code == PROTO_OK)
+        shadow_allowance_use(s, by, c);
+    else
+        shadow_code(r, code);
+}
+
 void shadow_repeat_end(struct shadow *s, const struct shadow_sender *by,
                        const struct proto_command *c, struct proto_result *r)
 {
-    const bool counts = by->login && request_of(s, c->head.attempt.e)->steps == 0;
-    shadow_code(r, counts ? shadow_allowance(s, by, c) : PROTO_OK);
-    if (counts && r->code == PROTO_OK)
-        shadow_allowance_use(s, by, c);
+    shadow_code(r, PROTO_OK);
+    shadow_attempt_pay(s, by, c, r);
 }
 
 void shadow_attempt_step(struct shadow *s, const struct proto_command *c,
