@@ -8,6 +8,7 @@ import { resolve } from 'node:path';
 import test, { after } from 'node:test';
 import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
+import { join } from './lib/people.mjs';
 import { freePorts } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { Clock, lastReleasePrograms, valuesOf } from './lib/released.mjs';
@@ -15,6 +16,7 @@ import { Tenant, chat, edgesReady, importPrices, post, priced, readLog } from '.
 import { until } from './lib/wait.mjs';
 
 const HOUR_MS = 3_600_000;
+const MEMBER_CHANGES = 100; // A member may make this many in an hour.
 const CUT_OFF_MS = 3000; // After this time without a step, a repeat takes over.
 
 const cluster = Cluster.make({ after }, { nodes: 1, edges: 2, initArgs: ['--web-port', '0'], edgeSettings: 'litellm_routes = true' });
@@ -50,7 +52,7 @@ edit('edge-2.conf', '[edge]\n', '[edge]\ntrusted_proxies = 127.0.0.1\n');
 
 const noon = new Date();
 noon.setUTCMonth(noon.getUTCMonth() + 1, 10);
-noon.setUTCHours(12);
+noon.setUTCHours(12, 0);
 clock.set(noon.getTime());
 await cluster.startNode(1);
 await cluster.leader();
@@ -225,24 +227,34 @@ test('F123 the repeat of a new budget counts the spending that the first attempt
     assert.deepEqual([answer.budget, answer.counted, spent], [budget, true, (await org.show()).usage]);
 });
 
-test('F123 a request that was cut off between two commands goes on, unless others have made changes', async () => {
-    const change = (label) => ({ label, budget: '2', env: 'prod', update: true });
-    const state = async (label) => [(await budgetCalled(label)).limit, (await keysCalled(label))[0].env];
-    const cutHalfWay = async (label) => {
-        await api.ok('key/create', { label, budget: '1' });
-        await cutOff(label, 'key/create', change(label), async () => (await state(label))[0] === '2.00');
-        assert.deepEqual(await state(label), ['2.00', '']);
+test('F123 an update of a key and its budget that was cut off goes on, and keeps what was changed since', async () => {
+    const body = { label: 'lea', budget: '2', env: 'prod', customer: 'lea', children: 5, update: true };
+    const state = async () => {
+        const [{ env, customer, children }] = await keysCalled('lea');
+        return [(await budgetCalled('lea')).limit, env, customer, children];
     };
-    await cutHalfWay('lea');
-    await keyed(api, 'lea').ok('key/create', change('lea'));
-    assert.deepEqual(await state('lea'), ['2.00', 'prod']);
+    const { key } = await api.ok('key/create', { label: 'lea', budget: '1', children: 1 });
+    await cutOff('lea', 'key/create', body, async () => (await budgetCalled('lea')).limit === '2.00');
+    assert.deepEqual(await state(), ['2.00', '', '', 1]);
+    await api.ok('key/create', { label: 'lea', budget: '50', children: 9, update: true });
+    const answer = await keyed(api, 'lea').ok('key/create', body);
+    assert.deepEqual([answer.key, answer.existed, answer.budget, answer.env, answer.children], [key, true, '2.00', 'prod', 9]);
+    assert.deepEqual(await state(), ['50.00', 'prod', 'lea', 9]);
+    assert.deepEqual(await keyed(other, 'lea').ok('key/create', body), answer);
+});
 
-    await cutHalfWay('max');
-    await api.ok('key/create', { label: 'max', budget: '50', update: true });
+test('F123 an import that was cut off goes on, unless others have made changes', async () => {
+    const invited = async (name) => (await api.ok('invite/list')).invites.filter(({ email }) => email.startsWith(name)).length;
+    const people = (name) => ({ csv: `email\n${name}1@shop.example\n${name}2@shop.example\n`, send: true });
+    await cutOff('max', 'member/import', people('max'), () => invited('max'));
+    await keyed(api, 'max').ok('member/import', people('max'));
+    assert.equal(await invited('max'), 2);
+
+    await cutOff('mia', 'member/import', people('mia'), () => invited('mia'));
+    await api.ok('invite/revoke', { invite: 'mia1@shop.example' });
     for (const client of [api, other]) {
-        assert.equal((await keyed(client, 'max').send('key/create', change('max'))).code, 'request_incomplete');
+        assert.equal((await keyed(client, 'mia').send('member/import', people('mia'))).code, 'request_incomplete');
     }
-    assert.deepEqual(await state('max'), ['50.00', '']);
 });
 
 test('F123 a retried edit with a command id does not undo a start from zero', async () => {
@@ -254,6 +266,18 @@ test('F123 a retried edit with a command id does not undo a start from zero', as
     await sameId.ok('budget/put', body);
     assert.equal((await sameId.ok('budget/put', body)).duplicate, true);
     assert.equal((await budgetCalled('zero')).spent, '0.00');
+});
+
+test('F123 each stored answer costs a change, also that of a command which the ledger has seen before', async () => {
+    const member = await join(cluster, 'shop', 'oz@shop.example');
+    const { key } = await member.ok('key/create', { label: 'own' });
+    const sameId = member.with({ 'x-holdfast-command-id': (await api.ok('uuid')).uuid });
+    const codes = [];
+    for (let i = 0; i < MEMBER_CHANGES; i++) {
+        codes.push((await keyed(sameId, `again-${i}`).send('key/revoke', { key })).code);
+    }
+    assert.deepEqual([codes[1], codes.at(-1)], [undefined, 'LIMIT_REQUESTS']);
+    assert.equal((await keyed(sameId, 'again-1').ok('key/revoke', { key })).duplicate, true);
 });
 
 test('F123 an answer outlives a restart, and after a day its Idempotency-Key makes a new secret', async () => {

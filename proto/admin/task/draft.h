@@ -11,6 +11,9 @@
 /* Sets t->draft if the caller wants one. `write` must only add the answer to t->out. `counts` says
  * that the command makes or redefines a budget, whose spending is counted afterwards. */
 void admin_draft_write(struct admin_task *t, admin_stage *write, bool counts);
+/* Notes in t->draft that the command is followed by the `change` of a key (update.h). Completing the
+ * draft then sends those fields of it that nobody has changed since. */
+void admin_draft_note_unsent(struct admin_task *t);
 /* Makes a task that has not begun end with the draft in t->out. `result` is the command's. */
 void admin_draft_complete(struct admin_task *t, const struct proto_result *result);
 

@@ -162,8 +162,7 @@ void update_decide(struct admin_task *t)
 
 /* ---- the change ---- */
 
-/* Returns NULL if the noun has no such operation. */
-static const struct admin_operation *operation(const struct admin_task *t, const char *verb)
+const struct admin_operation *update_operation(const struct admin_task *t, const char *verb)
 {
     for (const struct admin_operation *op = t->noun->operations; op->summary; op++)
         if (strcmp(op->verb, verb) == 0)
@@ -171,7 +170,7 @@ static const struct admin_operation *operation(const struct admin_task *t, const
     return NULL;
 }
 
-static const struct admin_field *field(const struct admin_field *fields, const char *name)
+const struct admin_field *update_field(const struct admin_field *fields, const char *name)
 {
     for (const struct admin_field *f = fields; f->name; f++)
         if (strcmp(f->name, name) == 0)
@@ -183,7 +182,7 @@ static const struct admin_field *field(const struct admin_field *fields, const c
 static bool has_value(struct admin_task *t, const struct admin_field *f)
 {
     struct admin_update *u = t->update;
-    const struct admin_field *column = field(operation(t, "list")->row, f->name);
+    const struct admin_field *column = update_field(update_operation(t, "list")->row, f->name);
     yyjson_mut_val *wanted = yyjson_mut_obj(t->reader.doc);
     if (!column || f->aside)
         return false;
@@ -197,14 +196,14 @@ bool update_compare(struct admin_task *t, const char *ignored)
 {
     struct admin_update *u = t->update;
     yyjson_mut_doc *doc = t->reader.doc;
-    const struct admin_operation *set = operation(t, "set");
+    const struct admin_operation *set = update_operation(t, "set");
     for (const struct admin_field *f = t->op->fields; f->name; f++) {
         yyjson_mut_val *given = yyjson_mut_obj_get(u->request, f->name);
         if (!given || proto_plain_word(ignored, proto_str_of(f->name)).n > 0)
             continue;
         if (has_value(t, f) || strcmp(f->name, u->kind->name_field) == 0)
             continue;
-        if (!set || !field(set->fields, f->name))
+        if (!set || !update_field(set->fields, f->name))
             return update_conflict(t, "%s %u has this name, and its %s cannot be changed",
                                    t->noun->name, (unsigned)u->number, f->name);
         if (!u->change)
@@ -233,16 +232,21 @@ void admin_write_empty_receipt(yyjson_mut_doc *doc, yyjson_mut_val *out)
     admin_put(doc, out, "duplicate", yyjson_mut_false(doc));
 }
 
-void update_finish(struct admin_task *t)
+void update_write_answer(struct admin_task *t)
 {
     static const struct admin_field org = ADMIN_COLUMN(command_head, org, UUID);
+    if (t->op->org != ADMIN_ORG_NONE)
+        admin_write(t->reader.doc, t->out, &org, &(struct proto_command_head){.org = t->org});
+    admin_update_tell(t);
+    admin_preview_tell_unchanged(t);
+}
+
+void update_finish(struct admin_task *t)
+{
     struct admin_update *u = t->update;
     yyjson_mut_doc *doc = t->reader.doc;
     if (!u->change) {
-        if (t->op->org != ADMIN_ORG_NONE)
-            admin_write(doc, t->out, &org, &(struct proto_command_head){.org = t->org});
-        admin_update_tell(t);
-        admin_preview_tell_unchanged(t);
+        update_write_answer(t);
         if (!u->has_receipt)
             admin_write_empty_receipt(doc, t->out);
         return;
@@ -250,8 +254,8 @@ void update_finish(struct admin_task *t)
     yyjson_mut_val *number = yyjson_mut_obj_get(u->answer, t->noun->name);
     if (number)
         admin_put(doc, u->change, t->noun->name, yyjson_mut_val_mut_copy(doc, number));
-    if (operation(t, "set"))
-        t->op = operation(t, "set");
+    if (update_operation(t, "set"))
+        t->op = update_operation(t, "set");
     const bool has_used_id = u->made.shape == PROTO_SHAPE_created;
     if (u->creation == NULL || has_used_id)
         update_derive_id(t, t->op->command);

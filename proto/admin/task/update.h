@@ -106,6 +106,11 @@ admin_stage update_decide;
 /* Puts the fields in which the request differs from the record into `change`. Fails the task if the
  * noun's `set` lacks one of them. `ignored` has names of fields, as "a|b". */
 bool update_compare(struct admin_task *t, const char *ignored);
+/* Both return NULL if there is none of that name. */
+const struct admin_operation *update_operation(const struct admin_task *t, const char *verb);
+const struct admin_field *update_field(const struct admin_field *fields, const char *name);
+/* Writes the answer as it is without `change`. */
+admin_stage update_write_answer;
 /* Sends `change` as the noun's `set` or `put`, or answers at once if there is none. */
 admin_stage update_finish;
 /* Gives the next command an id that follows from the caller's id and from the command's kind. */
