@@ -19,6 +19,8 @@ import { until } from './wait.mjs';
 /** The address from which the balancer calls the edges. */
 export const BALANCER = '127.0.0.2';
 
+const CLOSED_PORT = 9; // for tests whose edges have no admin API
+
 /** HOLDFAST_HAPROXY names another one than the installed one. */
 const command = process.env.HOLDFAST_HAPROXY ?? [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']
     .map((folder) => join(folder, 'haproxy')).find((path) => existsSync(path));
@@ -64,8 +66,8 @@ export class Haproxy {
             ['parse-resolv-conf', `nameserver test 127.0.0.1:${names.address().port}`],
             ['\ndefaults\n', `\ndefaults\n    source ${BALANCER}\n`],
             [':::443 v4v6', `127.0.0.1:${port}`],
-            [/(?<=:|port )7406\b/g, String(edges.port)],
-            [/:7480\b/g, `:${edges.adminPort ?? edges.port}`],
+            [':7406', `:${edges.port}`],
+            [/:7480\b/g, `:${edges.adminPort ?? CLOSED_PORT}`],
             [/bind 127.0.0.1:7481\b/g, `bind 127.0.0.1:${adminPort}`],
         ]) {
             const before = configuration;
