@@ -22,6 +22,7 @@
 #include "edge/billing/billing.h"
 #include "edge/exchange/exchange.h"
 #include "edge/exchange/reply/gather.h"
+#include "edge/exchange/span_names.h"
 #include "edge/litellm/litellm.h"
 #include "edge/mirror/spelling.h"
 #include "edge/people/oauth.h"
@@ -353,8 +354,8 @@ static void advance(struct edge_worker *w)
         else
             edge_exchange_cut_all(&w->ctx);
     }
-    if (w->phase == PHASE_SETTLE &&
-        ((is_settled(w) && trace_exporter_is_idle(w->ctx.exporter)) || time_is_up(w))) {
+    const bool has_sent_spans = trace_names_are_known() && trace_exporter_is_idle(w->ctx.exporter);
+    if (w->phase == PHASE_SETTLE && ((is_settled(w) && has_sent_spans) || time_is_up(w))) {
         enter(w, PHASE_LEAVE, 0);
         w->ctx.metrics->gauges.ended = true;
     }

@@ -167,6 +167,11 @@ void trace_names_ask(struct trace_names *n, struct ledger_client *ledger,
         drop_doubtful(n);
 }
 
+bool trace_names_are_known(void)
+{
+    return open_questions == 0;
+}
+
 void trace_names_release(struct trace_names *n)
 {
     if (n != NULL && n->asking)

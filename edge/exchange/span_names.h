@@ -26,6 +26,8 @@ void trace_names_ask(struct trace_names *n, struct ledger_client *ledger,
                      const struct edge_request *r);
 /* Ends the span, and exports it as soon as the names are known. */
 void trace_names_export(struct trace_names *n, struct otlp_message *span);
+/* Returns whether no span of this worker waits for the ledger. */
+bool trace_names_are_known(void);
 /* Gives up `n`, which may be NULL. Spans that wait are still exported. */
 void trace_names_release(struct trace_names *n);
 
