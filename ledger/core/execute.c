@@ -9,6 +9,7 @@
 #include "ledger/core/dedup.h"
 #include "ledger/core/billing/plan.h"
 #include "ledger/core/label_index.h"
+#include "ledger/core/people/key_maker.h"
 #include "ledger/core/refusals.h"
 #include "ledger/core/repeat.h"
 #include "ledger/core/run_keys.h"
@@ -94,6 +95,13 @@ static bool is_too_often(struct core_machine *m, struct core_command *x)
     return code != PROTO_OK;
 }
 
+static void advance_indexes(struct core_machine *m, const struct core_command *x)
+{
+    const uint32_t covered = core_labels_covered(m, &x->org_id, CORE_TABLE_key);
+    core_labels_advance(m, &x->org_id, x->org);
+    core_key_makers_index(m, &x->org_id, covered);
+}
+
 static void run_once(struct core_machine *m, struct core_command *x)
 {
     unsigned kind = x->c->head.kind;
@@ -117,7 +125,7 @@ static void run_once(struct core_machine *m, struct core_command *x)
         core_scim_revoke_stopped(m, x);
     if (changes_org) {
         core_children_review(m, &x->org_id);
-        core_labels_advance(m, &x->org_id, x->org);
+        advance_indexes(m, x);
     }
     if (x->who.login)
         core_allowance_use(m, x);

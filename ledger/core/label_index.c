@@ -12,10 +12,12 @@ static struct proto_str skip(struct proto_str text, uint32_t n)
     return core_str(text.p + n, text.n - n);
 }
 
-/* Removes the spaces and control characters at both ends, and the prefixes that force a name. */
+/* Removes the spaces and control characters at both ends, and the prefixes that force a name. A
+ * lookup also ignores U+1680, which is the only space that proto_name_trim() keeps. */
 static struct proto_str bare(struct proto_str text)
 {
-    static const char prefix[] = "name:";
+    static const char prefix[] = "name:", ogham[] = "\xe1\x9a\x80";
+    const uint32_t wide = sizeof ogham - 1;
     for (;;) {
         text = proto_name_trim(text);
         if (text.n >= sizeof prefix && memcmp(text.p, prefix, sizeof prefix - 1) == 0)
@@ -24,6 +26,10 @@ static struct proto_str bare(struct proto_str text)
             text = skip(text, 1);
         else if (text.n > 0 && (uint8_t)text.p[text.n - 1] < ' ')
             text.n--;
+        else if (text.n >= wide && memcmp(text.p, ogham, wide) == 0)
+            text = skip(text, wide);
+        else if (text.n >= wide && memcmp(text.p + text.n - wide, ogham, wide) == 0)
+            text.n -= wide;
         else
             return text;
     }

@@ -103,6 +103,65 @@ static void F123_older_keys_are_indexed_a_part_at_a_time(void **state)
     map_clear(&below);
 }
 
+/* `update` ignores the same spaces as a lookup, and would make a second key if the index did not. */
+static void F123_the_index_ignores_every_space(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_MANY_KEYS);
+    assert_int_equal(rename_key(g, 1, "\u1680 ann\u00a0\u1680"), PROTO_OK);
+    assert_int_equal(find(g, "ann"), 1);
+}
+
+/* Returns the session of member 1. */
+static struct proto_hash add_admin(struct rig *g)
+{
+    struct proto_command c = command(g, PROTO_CMD_invite_make);
+    c.body.invite_make = (struct proto_invite_make){.vault = secret(9),
+                                                    .person = secret(10),
+                                                    .address = S("sealed"),
+                                                    .role = PROTO_ROLE_admin,
+                                                    .secret = secret(20)};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    c = command(g, PROTO_CMD_invite_accept);
+    c.head.cred = secret(20);
+    c.body.invite_accept.secret = secret(30);
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    return secret(30);
+}
+
+static void F123_the_keys_of_a_leaver_are_found_without_reading_all(void **state)
+{
+    enum { KEYS = 6000, OLD = 300, NEW = 5000, ROTATED = 2000 };
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_MANY_KEYS - 1);
+    const struct proto_hash admin = add_admin(g);
+    for (uint32_t n = 2; n <= KEYS; n++) {
+        if (n == KEYS / 2)
+            raise_level(g, PROTO_LEVEL_MANY_KEYS);
+        if (n == OLD || n == NEW)
+            g->cred = admin;
+        assert_int_equal(sign_up(g, n), PROTO_OK);
+        g->cred = secret(OPERATOR);
+    }
+    struct proto_command c = command(g, PROTO_CMD_key_rotate);
+    c.head.cred = admin;
+    c.body.key_rotate =
+        (struct proto_key_rotate){.key = ROTATED, .public = S("0000new"), .secret = secret(40)};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+
+    restart_cold(g);
+    c = command(g, PROTO_CMD_member_remove);
+    c.body.member_remove.member = 1;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_in_range(store_reads, 1, KEYS / 3);
+    const struct core_alert *alert =
+        core_get_numbered(g->m, CORE_TABLE_alert, &g->org, core_org_get(g->m, &g->org)->alerts);
+    assert_non_null(alert);
+    assert_true(proto_str_eq(core_str(alert->label, alert->label_n),
+                             S("#300 c300, #2000 c2000, #5000 c5000")));
+    map_clear(&below);
+}
+
 static void F123_only_the_new_level_allows_more_keys(void **state)
 {
     struct rig *g = *state;
@@ -194,6 +253,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         RIG_TEST(F123_older_keys_are_indexed_a_part_at_a_time),
+        RIG_TEST(F123_the_index_ignores_every_space),
+        RIG_TEST(F123_the_keys_of_a_leaver_are_found_without_reading_all),
         RIG_TEST(F123_only_the_new_level_allows_more_keys),
         RIG_TEST(F123_a_budget_binds_when_its_scope_has_65536),
         RIG_TEST(F123_the_changes_of_an_hour_grow_with_the_keys),

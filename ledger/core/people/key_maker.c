@@ -1,10 +1,44 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The maker is stored in the index record of the key's public part, which each rotation replaces.
+ *
+ * Keys form *blocks* by their numbers. The index of labels has a *mark* for each block in which a
+ * user has ever made a key, so that a leaver's keys are found without reading the other blocks.
  */
 #include "ledger/core/people/key_maker.h"
 
 #include "ledger/core/alert.h"
+#include "ledger/core/label_index.h"
 #include "ledger/core/people/user.h"
+
+enum { BLOCK_KEYS = 256 };
+
+/* `key` is any key of the block. */
+static struct core_folded mark_of(uint32_t user, uint32_t key)
+{
+    struct core_folded mark;
+    struct proto_text t = proto_text_over(mark.text, sizeof mark.text);
+    proto_text_uint(&t, user);
+    proto_text_put(&t, "/");
+    proto_text_uint(&t, (key - 1) / BLOCK_KEYS);
+    mark.n = (uint32_t)t.n;
+    return mark;
+}
+
+static bool has_mark(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
+                     uint32_t key)
+{
+    const struct core_folded mark = mark_of(user, key);
+    return core_label_find(m, org, CORE_TABLE_user, &mark) != NULL;
+}
+
+static void add_mark(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
+                     uint32_t key)
+{
+    if (user == 0 || core_machine_level(m) < PROTO_LEVEL_MANY_KEYS || has_mark(m, org, user, key))
+        return;
+    const struct core_folded mark = mark_of(user, key);
+    core_label_add(m, org, CORE_TABLE_user, core_str(mark.text, mark.n), key);
+}
 
 static struct core_public *public_get(struct core_machine *m, struct proto_str public)
 {
@@ -24,6 +58,7 @@ void core_key_maker_note(struct core_machine *m, const struct proto_uuid *org,
     core_touch(m, p);
     u->made_keys = 1;
     core_touch(m, u);
+    add_mark(m, org, user, p->key);
 }
 
 uint32_t core_key_maker(struct core_machine *m, const struct core_apikey *key)
@@ -33,6 +68,18 @@ uint32_t core_key_maker(struct core_machine *m, const struct core_apikey *key)
 }
 
 /* ---- older keys ---- */
+void core_key_makers_index(struct core_machine *m, const struct proto_uuid *org, uint32_t after)
+{
+    const uint32_t covered = core_labels_covered(m, org, CORE_TABLE_key);
+    if (covered == after || core_people_get(m, org)->users == 0)
+        return;
+    for (uint32_t i = after; i < covered; i++) {
+        const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, i + 1);
+        if (key && !key->revoked)
+            add_mark(m, org, core_key_maker(m, key), i + 1);
+    }
+}
+
 /* Takes "NAME=VALUE " from the start of *text. Returns false if it begins otherwise. */
 static bool take_field(struct proto_str *text, const char *name, struct proto_str *value)
 {
@@ -94,8 +141,14 @@ void core_key_maker_leaves(struct core_machine *m, const struct core_command *x,
     struct core_alert a = {
         .kind = PROTO_ALERT_maker_left, .scope = PROTO_SCOPE_member, .subject = user};
     struct proto_text list = proto_text_over(a.label, sizeof a.label);
+    const uint32_t covered = core_labels_covered(m, &x->org_id, CORE_TABLE_key);
     uint32_t more = 0;
+    bool is_marked = false;
     for (uint32_t i = 0; i < x->org->keys && m->failed == 0; i++) {
+        if (i < covered && i % BLOCK_KEYS == 0)
+            is_marked = has_mark(m, &x->org_id, user, i + 1);
+        if (i < covered && !is_marked)
+            continue;
         const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, i + 1);
         if (!key || key->revoked || core_apikey_expired(key, core_now_us(m)))
             continue;

@@ -15,8 +15,10 @@ void core_key_maker_note(struct core_machine *m, const struct proto_uuid *org,
 uint32_t core_key_maker(struct core_machine *m, const struct core_apikey *key);
 /* Finds the makers of the keys from below PROTO_LEVEL_MAKERS in the audit trail of x->org. */
 void core_key_makers_recover(struct core_machine *m, const struct core_command *x);
+/* Notes the makers of the keys after this number that the index of labels has come to cover. */
+void core_key_makers_index(struct core_machine *m, const struct proto_uuid *org, uint32_t after);
 /* Writes the alert maker_left if the user has made keys that are neither revoked nor expired. It
- * reads each key of the org, so call it only for a user whose made_keys is set. */
+ * may read many keys, so call it only for a user whose made_keys is set. */
 void core_key_maker_leaves(struct core_machine *m, const struct core_command *x, uint32_t user);
 
 #endif
