@@ -9,6 +9,7 @@ import { foundReseller, inParallel, labelOf, signUp } from './lib/customers.mjs'
 import { DESKTOP, WITH_DASHBOARD, launchBrowser, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
 import { portOf, scrape } from './lib/metered.mjs';
 import { chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { screenOf } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 
 const CUSTOMERS = 1030; // more than the dashboard loads
@@ -84,6 +85,18 @@ test('F123: requests about one key read fewer rows in all than one page of a lis
     });
     assert.ok(read < 256, `${read} rows`);
     assert.ok(await rowsOf(() => admin.ok('key/list')) >= 256, 'The metric must count the rows of a list.');
+});
+
+test('F123: a change on a terminal reads only its key', async () => {
+    const screen = (command) => screenOf({ cluster, org }, command);
+    const read = await rowsOf(async () => {
+        assert.match(await screen('key create --label bo --team free'), /Created key bo \(#\d+\): team free/);
+        assert.match(await screen('key create --label bo --env test --update'), /key bo: .* → test/);
+        assert.match(await screen('key set --key bo --label cy'), /key bo: label bo → cy/);
+        assert.match(await screen('key revoke --key cy --yes'), /Revoked key cy/);
+    });
+    // A new process does not know the cluster's level yet, so its first query has no hints.
+    assert.ok(read < 2 * CUSTOMERS, `${read} rows`);
 });
 
 test('F123: the index finds a key by each of its names, and refuses an ambiguous one', async () => {

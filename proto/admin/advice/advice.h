@@ -44,7 +44,7 @@ enum {
     /* A budget is compared with at most this many defaults, and other budgets of its subject. */
     ADMIN_RELATED_MAX = 64,
     /* To warn of duplicates, the advice compares a newly created record, such as a team, with at
-     * most this many earlier records of the same kind. Keys and budgets have an index instead. */
+     * most this many earlier records of the same kind. An index of labels replaces that bound. */
     ADMIN_SAME_RECORDS = 2048,
     ADMIN_SAME_COUNTED = 32, /* It stops when so many records have the name. */
     /* `budget list --at-risk` lists the budgets that are forecast to run out. It examines at most

@@ -99,7 +99,10 @@ bool advice_siblings(struct admin_advice *a)
 
 /* ---- names ---- */
 
-enum { BEGINS, NAMES, OWNER };
+enum { BEGINS, FIRST_NAMES, NAMES, OWNER };
+
+/* A label's index gives fewer rows than this, unless the ledger ignores the hint (hint.h). */
+enum { FIRST_ROWS_MAX = 2 * ADMIN_SAME_COUNTED };
 
 static bool count_name(struct admin_advice *a, const union admin_row *row)
 {
@@ -108,6 +111,11 @@ static bool count_name(struct admin_advice *a, const union admin_row *row)
     if (proto_str_eq(proto_name_trim(admin_lookup_name(kind, row)), name))
         a->same_name++;
     return a->same_name < ADMIN_SAME_COUNTED;
+}
+
+static bool count_first_name(struct admin_advice *a, const union admin_row *row)
+{
+    return count_name(a, row) && ++a->first_rows < FIRST_ROWS_MAX;
 }
 
 /* The label of a personal key is only for its member. */
@@ -121,10 +129,14 @@ static bool see_owner(struct admin_advice *a, const union admin_row *row)
 static bool ask_for_names(struct admin_advice *a, const struct admin_lookup *l)
 {
     struct proto_query query = {.head = admin_lookup_query(l)};
-    if (query.head.label.n > 0)
-        query.head.rows = ADMIN_SAME_COUNTED;
-    else if (a->number > ADMIN_SAME_RECORDS)
+    if (query.head.label.n > 0 && a->stage == BEGINS) {
+        query.head.rows = FIRST_ROWS_MAX;
+        a->stage = FIRST_NAMES;
+        return advice_ask(a, &query, count_first_name);
+    }
+    if (a->number > ADMIN_SAME_RECORDS)
         query.head.after = a->number - ADMIN_SAME_RECORDS - 1;
+    a->same_name = 0;
     a->stage = NAMES;
     return advice_ask(a, &query, count_name);
 }
@@ -137,11 +149,11 @@ bool advice_same(struct admin_advice *a)
     if (name.n == 0)
         return true;
     (void)admin_lookup_begin(&l, kind, name);
-    if (a->stage == BEGINS)
+    if (a->stage == BEGINS || (a->stage == FIRST_NAMES && a->first_rows == FIRST_ROWS_MAX))
         return ask_for_names(a, &l);
     if (a->same_name <= 1)
         return true;
-    if (a->stage == NAMES && kind == ADMIN_KEY) {
+    if (a->stage != OWNER && kind == ADMIN_KEY) {
         const struct proto_query key = {.head = proto_query_numbered(l.query, a->number)};
         a->stage = OWNER;
         return advice_ask(a, &key, see_owner);

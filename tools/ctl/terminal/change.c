@@ -2,9 +2,12 @@
 #include "tools/ctl/terminal/change.h"
 
 #include "proto/base/check.h"
+#include "proto/text/plain.h"
 #include "proto/text/str.h"
 #include "tools/ctl/terminal/cells.h"
 #include "tools/ctl/terminal/wording.h"
+
+#include <stdio.h>
 
 enum {
     READ_TIMEOUT_MS = 5000, /* An unavailable ledger must not double the command's timeout. */
@@ -81,13 +84,15 @@ static void adapt_org(struct ctl *c, yyjson_mut_val *org)
         yyjson_mut_obj_remove_key(org, "utc_offset");
 }
 
-yyjson_mut_val *change_read(struct ctl *c, const struct proto_uuid *org)
+/* Returns NULL if the read fails, but an empty list if it names a key that does not exist. Without
+ * `parameters`, the options of the change are used. */
+static yyjson_mut_val *read_with(struct ctl *c, const struct proto_uuid *org, const char *reader,
+                                 yyjson_mut_val *parameters)
 {
-    const struct wording *wording = wording_of(c->args->path);
-    if (wording == NULL || wording->reader == NULL)
-        return NULL;
     char path[ADMIN_PATH_MAX];
-    const struct admin_operation *op = find_reader(wording->reader, path);
+    const struct admin_operation *op = find_reader(reader, path);
+    if (parameters == NULL)
+        parameters = parameters_for(c, op);
     yyjson_mut_val *const answer = c->out;
     const unsigned timeout_ms = c->timeout_ms;
     int rv;
@@ -95,17 +100,66 @@ yyjson_mut_val *change_read(struct ctl *c, const struct proto_uuid *org)
     if (timeout_ms > READ_TIMEOUT_MS)
         c->timeout_ms = READ_TIMEOUT_MS;
     if (c->url != NULL)
-        rv = ctl_remote(c, c->args, path, op, parameters_for(c, op), NULL);
+        rv = ctl_remote(c, c->args, path, op, parameters, NULL);
     else
-        rv = read_from_ledger(c, op, org, parameters_for(c, op));
+        rv = read_from_ledger(c, op, org, parameters);
     if (op->query == PROTO_QUERY_orgs)
         adapt_org(c, c->out);
     yyjson_mut_val *found = op->rows != NULL ? yyjson_mut_obj_get(c->out, op->rows) : c->out;
+    if (rv != CTL_OK)
+        found = NULL;
+    if (op->query == PROTO_QUERY_caller && strcmp(c->code, "KEY_UNKNOWN") == 0)
+        found = yyjson_mut_arr(c->doc);
     c->out = answer;
     c->timeout_ms = timeout_ms;
     c->error[0] = c->code[0] = '\0';
     yyjson_mut_doc_set_root(c->doc, answer);
-    return rv == CTL_OK ? found : NULL;
+    return found;
+}
+
+/* Returns the text that names the changed key, or "" if the key does not exist yet. */
+static struct proto_str name_of_key(struct ctl *c)
+{
+    yyjson_mut_val *number = yyjson_mut_obj_get(c->out, "key");
+    if (number != NULL) {
+        char text[sizeof "#4294967295"];
+        (void)snprintf(text, sizeof text, "#%u", (unsigned)yyjson_mut_get_uint(number));
+        return admin_copy(c->doc, proto_str_of(text));
+    }
+    if (admin_is_true(c->request, "update"))
+        return admin_text_of(c->request, "label");
+    struct proto_str name = admin_text_of(c->request, "key");
+    (void)proto_key_public(proto_plain_trim(name), &name); /* No secret may go into a URL. */
+    return name;
+}
+
+/* An org can have too many keys to list. Returns a list of at most one key, or NULL if the name is
+ * ambiguous or the cluster is too old for `key show`. */
+static yyjson_mut_val *read_key(struct ctl *c, const struct proto_uuid *org)
+{
+    const struct proto_str name = name_of_key(c);
+    yyjson_mut_val *list = yyjson_mut_arr(c->doc), *parameters = yyjson_mut_obj(c->doc);
+    if (name.n == 0)
+        return list;
+    out_str(c, parameters, "key", name);
+    yyjson_mut_val *found = read_with(c, org, "key show", parameters);
+    if (!yyjson_mut_is_obj(found))
+        return found;
+    yyjson_mut_arr_append(list, found);
+    return list;
+}
+
+yyjson_mut_val *change_read(struct ctl *c, const struct proto_uuid *org)
+{
+    const struct wording *wording = wording_of(c->args->path);
+    if (wording == NULL || wording->reader == NULL)
+        return NULL;
+    yyjson_mut_val *found = NULL;
+    if (strcmp(wording->reader, "key list") == 0)
+        found = read_key(c, org);
+    if (found == NULL)
+        found = read_with(c, org, wording->reader, NULL);
+    return found;
 }
 
 static bool has(yyjson_mut_val *object, const char *field)

@@ -16,6 +16,7 @@ import { badge, banner, button, card, figure, heading, table } from '../ui/parts
 import { attentionCard } from './attention.js';
 import { topupBanner } from './auto-topup.js';
 import { againstLastMonth } from './changes.js';
+import { hasManyKeys } from './key-search.js';
 import { budgetCards, forecastFigure, leftFigure, ownLeftFigure } from './outlook.js';
 import { refusedKeysCard, spendReports } from './spenders.js';
 import { firstTryCard, tryLink } from './try.js';
@@ -109,7 +110,9 @@ export async function overviewPage(view) {
     const [{ total, spenders, rankings, chart, problem }, live, { left, forecast, refused, risks, others }, billing, batches, attention, tryCard] = await Promise.all([
         spendReports(period, me).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(org, me), byCard && get('billing/show').catch(asProblem),
         !period.isPast && (org.open_holds > 0 || !isWhole) && batchesCard(), attentionCard(me), isWhole && firstTryCard(view)]);
-    const refusedKeys = !refused && total?.refused > 0 && await refusedKeysCard(period).catch((error) => asProblem(error).problem);
+    // The card reads the usage of every key.
+    const refusedKeys = !refused && total?.refused > 0 && !hasManyKeys(org)
+        && await refusedKeysCard(period).catch((error) => asProblem(error).problem);
     const { comparison } = total && period.name === 'month' ? await againstLastMonth(org).catch(asProblem) : {};
     const steps = !period.isPast && await nextStepsCard(view, byCard);
     const aboutMoney = isWhole && !(steps && neverHadMoney(org)) && creditBanner(org, byCard);
