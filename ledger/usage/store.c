@@ -12,19 +12,23 @@
 #include <unistd.h>
 
 /* ---- calls that have not ended ----
- * Most end in the transaction that opened them. Only the others are written. */
+ * Most end in the transaction that opened them. Only the others are written. They are kept however
+ * long they take, because the end needs their names. The column `time` says when a charge was
+ * assumed, after which a correction may never come. Earlier releases wrote the opening's time. */
 
 enum { RECENT = 256 }; /* places that are searched first */
 
 struct place {
-    uint64_t link; /* they come in this order */
-    uint32_t at;   /* in `opened` */
+    uint64_t link;      /* they come in this order */
+    int64_t assumed_us; /* or USAGE_NEVER_US */
+    uint32_t at;        /* in `opened` */
     bool ended;
 };
 
 static void note_opened(struct usage_store *s, const struct usage_fact *f)
 {
-    const struct place p = {.link = f->link, .at = (uint32_t)s->opened.end};
+    const struct place p = {
+        .link = f->link, .assumed_us = USAGE_NEVER_US, .at = (uint32_t)s->opened.end};
     if (base_buf_add(&s->opened, f, f->size) != 0 || base_buf_add(&s->places, &p, sizeof p) != 0)
         usage_db_fail(&s->db, "out of memory");
 }
@@ -49,7 +53,7 @@ static void write_opened(struct usage_store *s)
         const struct usage_fact *f = (const void *)(s->opened.base + p[i].at);
         if (!p[i].ended)
             USAGE_RUN(&s->db, "REPLACE INTO opened VALUES (?, ?, ?)", USAGE_INT(f->link),
-                      USAGE_INT(f->time_us), USAGE_BYTES(f, f->size));
+                      USAGE_INT(p[i].assumed_us), USAGE_BYTES(f, f->size));
     }
     base_buf_clear(&s->opened);
     base_buf_clear(&s->places);
@@ -76,11 +80,15 @@ static const struct usage_fact *take_opened(struct usage_store *s, const struct 
     struct place *p = find_place(s, end->link);
     if (p) {
         p->ended = ended;
+        p->assumed_us = end->time_us;
         return (const void *)(s->opened.base + p->at);
     }
     const struct usage_fact *opened = read_opened(&s->db, end->link, room);
     if (opened && ended)
         USAGE_RUN(&s->db, "DELETE FROM opened WHERE place = ?", USAGE_INT(end->link));
+    else if (opened)
+        USAGE_RUN(&s->db, "UPDATE opened SET time = ? WHERE place = ?", USAGE_INT(end->time_us),
+                  USAGE_INT(end->link));
     if (!opened && s->earlier)
         return read_opened(&s->earlier->db, end->link, room);
     return opened;
@@ -207,7 +215,7 @@ bool usage_store_commit(struct usage_store *s)
     usage_blocks_write(&s->blocks);
     if (usage_rollup_tidy(&s->rollup, s->at.time_us)) {
         USAGE_RUN(&s->db, "DELETE FROM opened WHERE time < ?",
-                  USAGE_INT(s->at.time_us - USAGE_OPEN_KEPT_US));
+                  USAGE_INT(s->at.time_us - USAGE_ASSUMED_KEPT_US));
         usage_search_tidy(&s->db);
         usage_provisional_tidy(&s->db);
     }

@@ -15,7 +15,9 @@
 #include "ledger/usage/rollup.h"
 
 enum { USAGE_BATCH_BYTES = 16 << 20 }; /* callers commit when they have given so many facts */
-#define USAGE_OPEN_KEPT_US (30 * USAGE_DAY_US) /* a call that ends later has no names */
+/* The names of an assumed charge wait so long for a correction. That is far above the time for
+ * which the ledger takes one (CORE_LATE_WINDOW_US). */
+#define USAGE_ASSUMED_KEPT_US (30 * USAGE_DAY_US)
 
 /* An entry of the log. */
 struct usage_mark {

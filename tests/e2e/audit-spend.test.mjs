@@ -208,8 +208,8 @@ test('F123_another_user_needs_only_read_access', { skip: !isRootOfManyUsers }, a
     assert.equal(stranger.stdout, (await tryReplay(april, ...words.slice(3))).stdout);
 });
 
-// These histories have batches, waived holds and provisional prices. Models are not compared, because a statement lacks
-// the model of a call that has ended over 30 days after its start.
+// These histories have batches, waived holds and provisional prices. Models are not compared, because the stores of
+// these releases lack the model of a call that has ended over 30 days after its start.
 for (const release of ['671ea86', LAST_RELEASE.commit]) {
     test(`F123_the_backup_of_${release}_gives_its_statements`, async (t) => {
         const { cluster: old, stored } = await openFixture(t, release);

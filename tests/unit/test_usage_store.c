@@ -193,6 +193,62 @@ static void F40_late_changes_belong_to_the_customer_of_their_call(void **state)
     assert_int_equal(spent(QUERY(usage, .until_us = NOW_US + USAGE_DAY_US)), 100);
 }
 
+static void wait_days(int64_t days)
+{
+    call.time_us += days * USAGE_DAY_US;
+    make_call(0, 0);
+    commit();
+}
+
+static int64_t count_opened(void)
+{
+    const int64_t n =
+        usage_db_number(&store->db, USAGE_SQL(&store->db, "SELECT count(*) FROM opened", {0}));
+    assert_true(usage_db_end(&store->db));
+    return n;
+}
+
+/* Opens a call that ends after other calls have been made. */
+static struct proto_uuid open_for_days(unsigned customer, int64_t days)
+{
+    open_call(customer);
+    const struct proto_uuid hold = reserve.head.id;
+    const uint64_t index = call.reserve_index;
+    wait_days(days);
+    call.reserve_index = index;
+    return reserve.head.id = hold;
+}
+
+static void F123_a_call_keeps_its_names_however_late_it_ends(void **state)
+{
+    (void)state;
+    (void)open_for_days(1, 40);
+    tell(PROTO_EVENT_SETTLED, &settle, 7);
+    commit();
+    assert_int_equal(spent(QUERY(usage, .customer = proto_str_of("c1"))), 7);
+    assert_int_equal(count_opened(), 0);
+
+    const struct proto_uuid hold = open_for_days(2, 29);
+    const uint64_t index = call.reserve_index;
+    tell(PROTO_EVENT_ASSUMED, NULL, 100);
+    wait_days(6);
+    reserve.head.id = hold;
+    call.reserve_index = index;
+    tell(PROTO_EVENT_CORRECTED, &settle, -60);
+    commit();
+    assert_int_equal(spent(QUERY(usage, .customer = proto_str_of("c2"))), 40);
+
+    /* Most assumed charges are never corrected. The second is opened in the same transaction. */
+    (void)open_for_days(3, 1);
+    tell(PROTO_EVENT_ASSUMED, NULL, 100);
+    open_call(4);
+    tell(PROTO_EVENT_ASSUMED, NULL, 100);
+    commit();
+    assert_int_equal(count_opened(), 2);
+    wait_days(31);
+    assert_int_equal(count_opened(), 0);
+}
+
 static void F36_F40_ranks_percentiles_and_pages_of_one_moment(void **state)
 {
     (void)state;
@@ -733,6 +789,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(F40_every_span_of_time_has_exactly_its_calls),
         TEST(F40_late_changes_belong_to_the_customer_of_their_call),
+        TEST(F123_a_call_keeps_its_names_however_late_it_ends),
         TEST(F36_F40_ranks_percentiles_and_pages_of_one_moment),
         TEST(F40_made_up_names_are_folded_and_the_total_stays),
         TEST(F40_many_sums_of_many_orgs_keep_their_org_and_their_order),
