@@ -57,8 +57,11 @@ int handover_signers_write(const struct edge_targets *running, const struct edge
         const struct edge_provider *heir = edge_targets_provider(next, proto_str_of(p->name));
         if (heir == NULL || heir->if_missing != NULL || p->origin == EDGE_FROM_DOCUMENT)
             continue;
-        for (unsigned k = 0; ok && edge_provider_signer(p, k) != NULL; k++)
-            ok = write_line(fd, heir, edge_provider_signer(p, k));
+        const bool is_protected = edge_provider_lasting_secret(heir) != NULL;
+        const char *signer;
+        for (unsigned k = 0; ok && (signer = edge_provider_signer(p, k)) != NULL; k++)
+            if (is_protected || edge_provider_signer_is_random(signer))
+                ok = write_line(fd, heir, signer);
     }
     if (ok && lseek(fd, 0, SEEK_SET) == 0)
         return fd;

@@ -3,8 +3,9 @@
  * was changed, the earlier keys exist only in the incumbent's memory.
  *
  * Any process of the edge's user can pose as a successor, including a captured node. So a provider's
- * secrets are encrypted with the secret that its files name now, which a true successor reads
- * itself. A provider without a lasting secret has only its name for that.
+ * secrets are encrypted with the key that its files name now, which a true successor reads itself.
+ * The id_secret serves only if there is no key, because the node's sandbox does not hide it. A
+ * provider with neither has only its name for that, and so inherits no former key.
  *
  * They travel in a file in memory, with one line for each secret, the newest first:
  *

@@ -6,6 +6,7 @@
 #include "edge/target/path.h"
 #include "edge/target/source.h"
 #include "proto/base/random.h"
+#include "proto/base/str.h"
 #include "proto/provider/preset.h"
 #include "proto/rules/price.h"
 #include "proto/text/printed.h"
@@ -115,14 +116,16 @@ static int read_source(const struct reading *r, struct edge_provider *p)
 
 /* ---- the secrets of ids ---- */
 
+#define RANDOM_PREFIX "process-"
+
 /* For providers without a lasting secret. It outlives reloads. */
-static char process_secret[PROTO_HASH_TEXT];
+static char process_secret[sizeof RANDOM_PREFIX + PROTO_HASH_TEXT] = RANDOM_PREFIX;
 
 static void make_process_secret(void)
 {
     struct proto_hash secret;
     base_random(&secret, sizeof secret);
-    (void)proto_hash_print(&secret, process_secret);
+    (void)proto_hash_print(&secret, process_secret + strlen(RANDOM_PREFIX));
 }
 
 /* What signs ids if no id_secret is set. NULL: the provider is shown nothing. */
@@ -209,11 +212,17 @@ const char *edge_provider_signer(const struct edge_provider *p, unsigned i)
     return i < EDGE_FORMER_KEYS ? p->former[i] : NULL;
 }
 
+bool edge_provider_signer_is_random(const char *signer)
+{
+    return base_starts_with(signer, RANDOM_PREFIX);
+}
+
 const char *edge_provider_lasting_secret(const struct edge_provider *p)
 {
-    if (p->signer == process_secret)
-        return NULL;
-    return p->signer;
+    const char *own = own_secret(p);
+    if (own == NULL || own == process_secret)
+        return p->id_secret;
+    return own;
 }
 
 /* The document names earlier signers as they are, because `provider adopt` has copied them. */

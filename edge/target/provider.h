@@ -91,7 +91,9 @@ bool edge_provider_add_former(struct edge_provider *p, const char *credential);
 /* The secrets of the ids that clients are told, such as those of stored responses. Number 0 signs
  * new ids; an id of any of them is valid. NULL ends them. A new token changes none of them. */
 const char *edge_provider_signer(const struct edge_provider *p, unsigned i);
-/* Signer number 0, or NULL if another process with the same files would have another one. */
+/* Returns whether a process has made this signer up, because its provider had no lasting secret. */
+bool edge_provider_signer_is_random(const char *signer);
+/* The provider's key, or else its id_secret. NULL: it has neither. */
 const char *edge_provider_lasting_secret(const struct edge_provider *p);
 
 /* Whether it serves a path behind its base_url. The path's first part names the API:

@@ -221,18 +221,39 @@ test('F124 an old process sends no new call to a provider that the same reload h
     assert.deepEqual([(await call(agent)).headers.connection, provider.billed, next.billed], ['close', 1, 1]);
 });
 
-test('F124 a hand-over passes on no provider key in the clear', async () => {
+/** Asks for a hand-over as another process of the edge's user. Returns how many signers come, and those that `secret` opens. */
+async function askForSigners(secret) {
     const [, name] = new RegExp(`@(holdfast-edge/\\d+/${serving})$`, 'm').exec(readFileSync('/proc/net/unix', 'utf8'));
-    const { stdout } = await run('python3', ['-c', `import os, socket, sys
+    const { json } = await run('python3', ['-c', `import ctypes, ctypes.util, hmac, json, os, socket, sys
 s = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
 s.connect('\\0${name}')
 s.send(b'a' + b'0' * 64 + sys.argv[1].encode())
 kind = None
 while kind != b's':
     kind, fds, *_ = socket.recv_fds(s, 9999, 1)
-print(os.read(fds[0], 9999).decode())`, conf]);
-    const [, sealed] = /^\S+ ([0-9a-f]+)$/m.exec(stdout);
-    assert.doesNotMatch(Buffer.from(sealed, 'hex').toString('latin1'), /Bearer/);
+boxes = [bytes.fromhex(line.split()[-1]) for line in os.fdopen(fds[0])]
+key = hmac.digest(sys.argv[2].encode(), b'holdfast hand-over of signers\\0', 'sha256')
+unseal = ctypes.CDLL(ctypes.util.find_library('sodium')).crypto_secretbox_open_easy
+text = ctypes.create_string_buffer(9999)
+opened = [text[:len(box) - 40].decode() for box in boxes if unseal(text, box[24:], ctypes.c_ulonglong(len(box) - 24), box, key) == 0]
+print(json.dumps({'sent': len(boxes), 'opened': opened}))`, conf, secret]);
+    return json;
+}
+
+test("F124 a hand-over passes a provider's secrets only to a process that has its key", async () => {
+    const [keyFile, idFile] = ['hosted.key', 'hosted.id'].map((name) => join(cluster.dir, name));
+    const [apiKey, idSecret] = ['sk-hosted-0123456789', 'an-id-secret-0123456789'];
+    const withProvider = (keys) => configure('workers = 1', `${original}\n[provider hosted]\nbase_url = ${cluster.providerUrl}\n${keys}\n`);
+    replace(keyFile, apiKey);
+    replace(idFile, idSecret);
+    withProvider(`api_key_file = ${keyFile}\nid_secret_file = ${idFile}`);
+    await handOver();
+    const { sent, opened } = await askForSigners(idSecret);
+    assert.deepEqual(opened, []);
+    const header = `Authorization: Bearer ${apiKey}`;
+    assert.deepEqual((await askForSigners(header)).opened, [idSecret, header]);
+    withProvider('');
+    assert.deepEqual(await askForSigners('hosted'), { sent: sent - 2, opened: [] });
     assert.equal((await call()).status, 200);
 });
 
