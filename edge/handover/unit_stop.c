@@ -16,6 +16,7 @@
 
 enum {
     LOOK_MS = 20,
+    RESTART_WAIT_S = 4,    /* The unit has RestartSec=2. */
     PROCESSES_MAX = 65536, /* Further ones get only the SIGKILL. */
 };
 
@@ -24,6 +25,7 @@ struct stop {
     bool spares_retired;
     bool is_late;
     struct base_buf told; /* The IDs of the processes that have got their SIGTERM. */
+    unsigned n_spared;    /* at the last look */
 };
 
 bool handover_stop_is_requested(void)
@@ -66,27 +68,54 @@ static void tell_once(struct stop *s, pid_t pid)
     (void)kill(pid, SIGCONT);
 }
 
-/* Returns whether there is a process to wait for. */
-static bool signal_members(struct stop *s)
+static void end_member(struct stop *s, pid_t pid)
+{
+    if (s->is_late)
+        (void)kill(pid, SIGKILL);
+    else
+        tell_once(s, pid);
+}
+
+/* Counts the unit's other processes that are not spared, and calls `act` for each unless it is
+ * NULL. */
+static unsigned visit_members(struct stop *s, void (*act)(struct stop *s, pid_t pid))
 {
     char line[32];
-    bool waits = false;
+    unsigned n = 0;
     FILE *members = fopen(s->members, "re");
+    s->n_spared = 0;
     if (members == NULL)
-        return false;
+        return 0;
     while (fgets(line, sizeof line, members) != NULL) {
         const pid_t pid = (pid_t)strtol(line, NULL, 10);
-        if (pid <= 0 || pid == getpid() || kill(pid, 0) != 0 ||
-            (s->spares_retired && handover_has_retired(pid)))
+        if (pid <= 0 || pid == getpid() || kill(pid, 0) != 0)
             continue;
-        waits = true;
-        if (s->is_late)
-            (void)kill(pid, SIGKILL);
-        else
-            tell_once(s, pid);
+        if (s->spares_retired && handover_has_retired(pid)) {
+            s->n_spared++;
+            continue;
+        }
+        n++;
+        if (act != NULL)
+            act(s, pid);
     }
     (void)fclose(members);
-    return waits;
+    return n;
+}
+
+/* systemd runs no command if the unit is stopped while it waits for its restart. So a child stays
+ * behind, and stops the spared edges unless the unit has a new process by then. If that process
+ * fails too, its stop command ends the child and leaves another one. */
+static void stop_spared_unless_restarted(struct stop *s)
+{
+    const pid_t child = fork();
+    if (child > 0)
+        return;
+    if (child == 0)
+        (void)sleep(RESTART_WAIT_S);
+    if (visit_members(s, NULL) > 0)
+        return;
+    s->spares_retired = false;
+    (void)visit_members(s, tell_once);
 }
 
 int handover_stop_unit(void)
@@ -103,9 +132,12 @@ int handover_stop_unit(void)
     (void)sigemptyset(&term);
     (void)sigaddset(&term, SIGTERM);
     (void)sigprocmask(SIG_BLOCK, &term, NULL);
-    while (signal_members(&s))
+    while (visit_members(&s, end_member) > 0)
         if (sigtimedwait(&term, NULL, &pause) == SIGTERM)
             s.is_late = true;
+    (void)sigprocmask(SIG_UNBLOCK, &term, NULL);
+    if (s.n_spared > 0)
+        stop_spared_unless_restarted(&s);
     base_buf_close(&s.told);
     return EXIT_SUCCESS;
 }

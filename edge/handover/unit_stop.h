@@ -11,9 +11,9 @@
 /* Returns whether systemd has started this process to stop the unit. */
 bool handover_stop_is_requested(void);
 /* Sends SIGTERM to all other processes of the unit, and waits for their end. If the unit has failed,
- * retired edges are spared, and finish their calls beside the next main process. A SIGTERM to this
- * process, which systemd sends after TimeoutStopSec, turns the signal into SIGKILL. Returns the exit
- * status. */
+ * retired edges are spared, and finish their calls beside the next main process. If none follows
+ * within a few seconds, they get their SIGTERM too. A SIGTERM to this process, which systemd sends
+ * after TimeoutStopSec, turns the signal into SIGKILL. Returns the exit status. */
 int handover_stop_unit(void);
 
 #endif

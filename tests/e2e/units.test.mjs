@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // F107: under the real systemd, the exit status of `systemctl start` and `restart` tells whether the program has started.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { haltStream } from '../install/lib/halted-stream.mjs';
@@ -96,18 +97,36 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
         assert.equal(await machine.sh('systemctl show -P OOMPolicy holdfast-edge'), 'continue');
     });
 
-    await t.test('F124 a stop also ends the old process that has outlived a crash', async () => {
+    const hasEnded = async (pid) => await machine.sh(`grep -s ^State /proc/${pid}/status | grep -v zombie || true`) === '';
+    /** Leaves an old process with a stream and a short drain, kills the new one, and runs `next` before systemd restarts it. */
+    async function crashAfterHandOver(next) {
         await machine.sh("sed -i '/^\\[edge\\]/a drain_timeout_ms = 100' /etc/holdfast/edge.conf && systemctl restart holdfast-edge");
         await serves();
         const old = await mainPid(), finish = await halt();
-        await machine.sh('sed -i /^drain_timeout_ms.=.100$/d /etc/holdfast/edge.conf && systemctl reload holdfast-edge');
-        await machine.sh('systemctl kill --kill-who=main -s KILL holdfast-edge');
-        await until('the unit to notice', async () => await machine.sh('systemctl show -P SubState holdfast-edge') === 'auto-restart');
-        await machine.sh(`systemctl start holdfast-edge && kill -0 ${old} && systemctl stop holdfast-edge`);
-        assert.equal(await machine.sh(`grep -s ^State /proc/${old}/status | grep -v zombie || true`), '');
+        await machine.sh(`sed -i /^drain_timeout_ms.=.100$/d /etc/holdfast/edge.conf && systemctl reload holdfast-edge
+            systemctl kill --kill-who=main -s KILL holdfast-edge
+            until [ $(systemctl show -P SubState holdfast-edge) = auto-restart ]; do :; done
+            ${next}`);
+        return { old, finish };
+    }
+
+    await t.test('F124 a stop also ends the old process that has outlived a crash', async () => {
+        const { old, finish } = await crashAfterHandOver('systemctl start holdfast-edge');
+        await until('only the two edges to be left', async () => await machine.sh('pgrep -cx holdfast-edge') === '2');
+        assert.doesNotMatch(await machine.sh('journalctl -o cat -t holdfast-edge'), new RegExp(`"pid":${old},"event":"draining"`));
+        await machine.sh(`kill -0 ${old} && systemctl stop holdfast-edge`);
+        assert.ok(await hasEnded(old));
         await assert.rejects(finish());
-        await machine.sh('systemctl start holdfast-edge');
-        await serves();
+    });
+
+    await t.test('F124 a stop between a crash and the restart also ends the old process', async (t) => {
+        const { old, finish } = await crashAfterHandOver('systemctl stop holdfast-edge');
+        t.after(async () => {
+            await machine.sh('systemctl kill -s CONT mock && systemctl start holdfast-edge');
+            await serves();
+        });
+        await until('the old process to end', () => hasEnded(old));
+        await assert.rejects(finish());
     });
 
     await t.test('F124 an edge with credentials hands over, and a reload still fails on a missing one', async () => {
@@ -141,6 +160,26 @@ test('F107 the units start only if their programs do', { skip: await whyNoMachin
             echo '# older' >>holdfast.conf && echo mine >${own} && ${SETUP}
             cmp holdfast.conf /opt/holdfast/share/holdfast/needrestart/conf.d/holdfast.conf`);
         assert.equal(await machine.sh(`cat ${own}`), 'mine');
+    });
+
+    await t.test('F124 needrestart ignores an old edge, but no other process with the name of its socket', async () => {
+        const old = await mainPid(), finish = await halt();
+        await machine.sh(`${REPLACE_PROGRAM} && systemctl reload holdfast-edge`);
+        const serving = await mainPid();
+        // This stands in for needrestart's table of processes, and gives process 1 a socket like an old edge's.
+        writeFileSync(machine.path('/srv/scan.pl'), `use strict; use warnings; use Socket;
+            sub Process::pid { $_[0][0] } sub Process::fname { $_[0][1] }
+            my %table = map { $_ => bless [$_, qx(cat /proc/$_/comm) =~ /(.*)/], 'Process' } @ARGV;
+            sub nr_ptable() { \\%table }
+            my $name = pack_sockaddr_un("\\0holdfast-edge/" . (stat '/proc/self/ns/pid')[1] . '/1') =~ s/\\0+$//r;
+            socket($_, AF_UNIX, SOCK_SEQPACKET, 0) for my ($listener, $client);
+            bind($listener, $name) && listen($listener, 1) && connect($client, $name) && accept(my $accepted, $listener) or die $!;
+            close $listener;
+            eval qx(cat /etc/needrestart/conf.d/holdfast.conf);
+            print $@, join(' ', grep { $table{$_} } @ARGV);`);
+        const left = await machine.sh(`perl /srv/scan.pl 1 ${old} ${serving}`);
+        await finish();
+        assert.equal(left, `1 ${serving}`);
     });
 
     await t.test('F113 expose cuts no stream, and a call at the old process finds a node that has moved', async () => {
