@@ -8,7 +8,6 @@
 #include "edge/litellm/job.h"
 #include "proto/rules/budget.h"
 
-
 /* The import gives its budgets the same label, so a request can change those, too. */
 #define LABEL "LiteLLM"
 

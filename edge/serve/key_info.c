@@ -120,7 +120,8 @@ static void on_budgets(void *arg, const struct ledger_answer *a)
         binding = &least;
     for (uint32_t k = 0; k < a->answer->n && next_row(i, a, &row); k++) {
         const unsigned scope = row.budgets.scope;
-        if (scope != PROTO_SCOPE_team && scope != PROTO_SCOPE_org) /* These can only be `binding`. */
+        if (scope != PROTO_SCOPE_team &&
+            scope != PROTO_SCOPE_org) /* These can only be `binding`. */
             put_budget(i, &row.budgets);
     }
     put_binding(i, binding);

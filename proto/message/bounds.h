@@ -30,7 +30,7 @@ enum {
     /* An org may have this many API keys, not counting revoked ones. */
     CORE_KEYS_MAX = 1000000,
     CORE_OLD_KEYS_MAX = 100000, /* This bound applies below PROTO_LEVEL_MANY_KEYS. */
-    CORE_TEAMS_MAX = 10000, /* An org may have this many teams. */
+    CORE_TEAMS_MAX = 10000,     /* An org may have this many teams. */
     /* An org may have this many budgets. From the feature level PROTO_LEVEL_REVOKED_KEYS on, the
      * budgets of revoked API keys do not count (see core_budget_scope_counts). */
     CORE_BUDGETS_MAX = 250000,

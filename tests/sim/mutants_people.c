@@ -10,8 +10,8 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/apikey.h"
-#include "ledger/core/budget/budget_check.h"
 #include "ledger/core/budget/budget_carry.h"
+#include "ledger/core/budget/budget_check.h"
 #include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/execute.h"
 #include "ledger/core/login.h"

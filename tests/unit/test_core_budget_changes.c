@@ -103,8 +103,8 @@ static int64_t checked_room(struct world *w, const struct budget *b, uint32_t me
     const struct proto_uuid *org = &w->rig.org;
     struct core_budget_match match;
     core_budget_find_spender(m, org, core_org_get(m, org),
-                            core_get_numbered(m, CORE_TABLE_budget, org, b->number), member,
-                            &match);
+                             core_get_numbered(m, CORE_TABLE_budget, org, b->number), member,
+                             &match);
     const int64_t spent = core_budget_spent(&match), since_us = match.window.start_us;
     if (spent < sum_of(w, b, member, b->first_call, since_us))
         w->forgotten = true;

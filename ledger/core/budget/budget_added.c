@@ -24,7 +24,8 @@ void core_budget_keep_added(struct core_machine *m, const struct core_command *x
     /* An added budget has a shorter window, and matters only if the default falls to its limit. */
     const unsigned rank = proto_window_rank(old->window);
     uint32_t number = 0;
-    while ((number = core_limit_index_find(m, &x->org_id, 0, rank - 1, edited->limit - 1, number))) {
+    while (
+        (number = core_limit_index_find(m, &x->org_id, 0, rank - 1, edited->limit - 1, number))) {
         struct core_budget *own = core_get_numbered(m, CORE_TABLE_budget, &x->org_id, number);
         if (own == NULL || !binds_beside(m, &x->org_id, old, own))
             continue;

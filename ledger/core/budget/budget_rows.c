@@ -3,8 +3,8 @@
  */
 #include "ledger/core/budget/budget_added.h"
 #include "ledger/core/budget/budget_check.h"
-#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_picks.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_state.h"
 #include "ledger/core/budget/refusing.h"
 #include "ledger/core/caller.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/budget/budget_state.h"
 
-#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_raise.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/forecast.h"
 #include "ledger/core/budget/refusing.h"
 #include "ledger/core/child/aside.h"

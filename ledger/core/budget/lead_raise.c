@@ -2,8 +2,8 @@
 #include "ledger/core/budget/lead_raise.h"
 
 #include "ledger/core/budget/budget_check.h"
-#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/budget/budget_raise.h"
+#include "ledger/core/budget/budget_spender.h"
 #include "ledger/core/people/user.h"
 
 /* ---- what a lead may raise ---- */

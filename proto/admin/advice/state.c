@@ -129,4 +129,3 @@ bool advice_ask_related(struct admin_advice *a, advice_on_row *on_row)
         .head = proto_query_about(PROTO_QUERY_budgets, b->scope, b->subject, b->selector)};
     return advice_ask(a, &query, on_row);
 }
-

@@ -198,7 +198,8 @@ void preview_budget_put(struct admin_preview *p)
 
 /* ---- raise ---- */
 
-const struct preview_rows *preview_binding(struct admin_preview *p, unsigned scope, uint32_t spender)
+const struct preview_rows *preview_binding(struct admin_preview *p, unsigned scope,
+                                           uint32_t spender)
 {
     const uint8_t kind = scope == PROTO_SCOPE_key ? PROTO_QUERY_left : PROTO_QUERY_budgets;
     return preview_ask(p, &(struct proto_query){.head = {.kind = kind, .of = spender}});

@@ -13,7 +13,8 @@ const char *preview_used_up_text(const struct proto_budget_row *b);
 
 /* Returns the budgets that bind a member or key, with its counters. For a key, the rows also have the
  * budgets of other scopes. */
-const struct preview_rows *preview_binding(struct admin_preview *p, unsigned scope, uint32_t spender);
+const struct preview_rows *preview_binding(struct admin_preview *p, unsigned scope,
+                                           uint32_t spender);
 /* Returns whether any of the budgets is for each key. */
 bool preview_has_key_default(const struct preview_rows *budgets);
 

@@ -70,7 +70,7 @@ struct admin_preview {
     unsigned done;                       /* The number of hooks that have finished. */
     yyjson_mut_val *effects;
     yyjson_mut_val *told; /* The answer's copy of `effects`, to which the advice adds. */
-    bool asks; /* One of the effects does. */
+    bool asks;            /* One of the effects does. */
     struct {
         int status;
         const char *code, *why;

@@ -174,7 +174,8 @@ static bool check_subject(struct reader *in, const struct org_record *r)
         return true;
     if (org_is(r->values, "scope", "key") && yyjson_mut_obj_get(r->entry, "default") &&
         !admin_is_true(r->values, "default"))
-        return refuse(in, org_line(r->entry, "default"), "a budget for each key is always a default");
+        return refuse(in, org_line(r->entry, "default"),
+                      "a budget for each key is always a default");
     tree_put(in->doc, r->values, "default", yyjson_mut_false(in->doc)); /* It has no such mark. */
     return true;
 }
