@@ -8,6 +8,12 @@
 
 #include "proto/admin/task/task.h"
 
+/* Only drafts have these fields. */
+#define ADMIN_DRAFT_UNCOUNTED "uncounted"
+#define ADMIN_DRAFT_UNSENT "unsent"
+
+/* Stands for a field's value, which can be too long for a draft. `value` may be NULL. */
+struct proto_str admin_draft_fingerprint(yyjson_mut_doc *doc, yyjson_mut_val *value);
 /* Sets t->draft if the caller wants one. `write` must only add the answer to t->out. `counts` says
  * that the command makes or redefines a budget, whose spending is counted afterwards. */
 void admin_draft_write(struct admin_task *t, admin_stage *write, bool counts);

@@ -155,7 +155,7 @@ yyjson_mut_val *change_read(struct ctl *c, const struct proto_uuid *org)
     if (wording == NULL || wording->reader == NULL)
         return NULL;
     yyjson_mut_val *found = NULL;
-    if (strcmp(wording->reader, "key list") == 0)
+    if (wording->reader == wording_keys)
         found = read_key(c, org);
     if (found == NULL)
         found = read_with(c, org, wording->reader, NULL);

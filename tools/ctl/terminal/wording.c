@@ -8,6 +8,8 @@
     "Version {version} of the prices is active: {added} added, {changed} changed, {dropped} "      \
     "dropped"
 
+const char wording_keys[] = "key list";
+
 static const struct wording wordings[] = {
     {"account end", NULL, "Signed out elsewhere", NULL},
     {"account leave", NULL, "Left the organisation", NULL},
@@ -40,10 +42,10 @@ static const struct wording wordings[] = {
     {"hold end", NULL, "Ended the hold: charged {charged}, released {released}", NULL},
     {"hold release", NULL, "Released {released} from {holds} of the key's holds", NULL},
     {"invite revoke", "invite list", "Revoked {}", NULL},
-    {"key create", "key list", NULL, NULL},
-    {"key revoke", "key list", "Revoked {}", NULL},
-    {"key rotate", "key list", "Rotated {}", "public overlap_ends"},
-    {"key set", "key list", NULL, NULL},
+    {"key create", wording_keys, NULL, NULL},
+    {"key revoke", wording_keys, "Revoked {}", NULL},
+    {"key rotate", wording_keys, "Rotated {}", "public overlap_ends"},
+    {"key set", wording_keys, NULL, NULL},
     {"limit delete", "limit list", "Deleted {}", NULL},
     {"limit put", "limit list", NULL, NULL},
     {"member invite", "member list", "Invited {email} as {role}", NULL},

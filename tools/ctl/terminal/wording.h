@@ -17,6 +17,9 @@ struct wording {
     const char *watched;
 };
 
+/* The reader of the commands about keys. */
+extern const char wording_keys[];
+
 /* `path` is a command with its program, as "holdfastctl key revoke". Returns NULL if the command
  * has no wording. */
 const struct wording *wording_of(const char *path);
