@@ -97,6 +97,11 @@ static struct proto_str mark_if_private(struct core_machine *m, const struct req
         return result;
     struct proto_writer w = proto_writer_over(spare, PROTO_RESULT_MAX);
     v.body.refused.subject = PROTO_SUBJECT_PRIVATE;
+    if (core_sight_hides_shared(m, &command.head.cred, v.body.refused.scope)) {
+        v.body.refused.label.n = 0;
+        if (v.body.refused.scope == PROTO_SCOPE_team) /* Other names tell counters apart. */
+            v.body.refused.instance.n = 0;
+    }
     CHECK(proto_result_put(&w, &v));
     return (struct proto_str){(const char *)spare, (uint32_t)w.n};
 }

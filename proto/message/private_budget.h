@@ -3,8 +3,8 @@
  * The edge still gets the amounts, because it needs them to wait or to hold less. It must not pass
  * them on.
  *
- * Only the budget of a name can be private, and its `subject` is otherwise 0. A node sets the mark in
- * its replies to all but direct clients. The hash chain never covers the mark.
+ * The mark replaces `subject`. A node sets it in its replies to all but direct clients. The hash chain
+ * never covers the mark.
  */
 #ifndef HOLDFAST_PROTO_MESSAGE_PRIVATE_BUDGET_H
 #define HOLDFAST_PROTO_MESSAGE_PRIVATE_BUDGET_H

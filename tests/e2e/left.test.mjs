@@ -272,6 +272,37 @@ test('F123 a member who sees only their own figures learns nothing about a custo
     assert.equal((await admin.ok('customer/show?name=ann')).key, shared.key);
 });
 
+test('F123 a customer’s key learns no amount or name of a budget that it shares', async () => {
+    const { admin, put } = await found('stranger');
+    await admin.ok('team/create', { name: 'secret team' });
+    const create = async (label, more) => (await admin.ok('key/create', { label, team: 'secret team', env: 'prod', ...more })).api_key;
+    const [bound, staff] = [await create('ann', { customer: 'ann' }), await create('staff')];
+    const { api_key: child } = await gateway(bound, '/v1/keys', { budget: '3' });
+    const refusal = async (secret, path, body = chat('flat')) => {
+        const answer = await fetch(cluster.edgeUrl(1) + path, {
+            method: 'POST', headers: { authorization: `Bearer ${secret}`, 'content-type': 'application/json', 'user-agent': 'claude-cli/2.0.0' },
+            body: JSON.stringify(body),
+        });
+        assert.equal(answer.status, 402);
+        return JSON.stringify([...answer.headers, await answer.json()]);
+    };
+    const isHidden = [[{ scope: 'org' }, true], [{ scope: 'team', subject: 'secret team' }, true], [{ scope: 'env', subject: 'prod' }, true],
+        [{ scope: 'model', subject: 'flat' }, true], [{ scope: 'key', subject: '*' }, false], [{ scope: 'customer', subject: '*' }, false]];
+    for (const [fields, hidden] of isHidden) {
+        const { budget } = await put('secret plan', 0, { ...fields, limit: '0.00777' });
+        assert.match(await refusal(staff, '/v1/chat/completions', chat('flat', { user: 'bob' })), /of \$0\.00777 left.*secret plan/);
+        const answers = [await refusal(bound, '/v1/chat/completions'), await refusal(child, '/v1/chat/completions')];
+        if (fields.scope !== 'model') {
+            answers.push(await refusal(bound, '/v1/holds', { tool: 'search', amount: '0.02' }));
+        }
+        for (const answer of answers) {
+            assert.equal(/0\.00777|secret/.test(answer), !hidden, answer);
+        }
+        assert.equal(/0\.00777|secret plan/.test(JSON.stringify(await gateway(bound, '/v1/key'))), !hidden, fields.scope);
+        await admin.ok('budget/delete', { budget });
+    }
+});
+
 test('F123 key show and customer show on a terminal and as JSON', async () => {
     const { tenant, put } = await found('screen');
     await put('free tier', 420, { scope: 'key', subject: '*', team: 'free' });

@@ -410,18 +410,20 @@ void truth_applied(struct sim_node *n, uint64_t index)
 
 /* ---- replies ---- */
 
-static bool is_of_a_name(unsigned scope)
-{
-    return scope == PROTO_SCOPE_env || scope == PROTO_SCOPE_agent ||
-           scope == PROTO_SCOPE_customer || scope == PROTO_SCOPE_user ||
-           scope == PROTO_SCOPE_session;
-}
-
-static bool is_marked_private(struct proto_str told)
+/* Only replies have the mark of a private budget. A customer's key is not told its names either. */
+static void hide_as_told(struct proto_refused *logged, struct proto_str told)
 {
     struct proto_result r;
-    return proto_result_get(told.p, told.n, &r, NULL) && r.shape == PROTO_SHAPE_refused &&
-           proto_budget_is_private(&r.body.refused);
+    if (!proto_result_get(told.p, told.n, &r, NULL) || r.shape != PROTO_SHAPE_refused ||
+        !proto_budget_is_private(&r.body.refused))
+        return;
+    if (logged->scope == PROTO_SCOPE_key || logged->scope == PROTO_SCOPE_member)
+        return;
+    logged->subject = PROTO_SUBJECT_PRIVATE;
+    if (r.body.refused.label.n == 0)
+        logged->label.n = 0;
+    if (logged->scope == PROTO_SCOPE_team)
+        logged->instance.n = 0;
 }
 
 /* Whether the caller is told the result of the log, without what its version does not know. */
@@ -431,9 +433,8 @@ static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_
     uint8_t bytes[PROTO_RESULT_MAX];
     struct proto_writer wanted = proto_writer_over(bytes, sizeof bytes);
     CHECK(proto_result_get(logged, n, &r, NULL));
-    if (rpc->version >= PROTO_LEVEL_SIGHT && r.shape == PROTO_SHAPE_refused &&
-        is_of_a_name(r.body.refused.scope) && is_marked_private(told))
-        r.body.refused.subject = PROTO_SUBJECT_PRIVATE; /* Only replies have this mark. */
+    if (rpc->version >= PROTO_LEVEL_SIGHT && r.shape == PROTO_SHAPE_refused)
+        hide_as_told(&r.body.refused, told);
     if (rpc->version == 1 && r.shape == PROTO_SHAPE_settled)
         r.body.settled.by_option = false;
     if (rpc->version < PROTO_LEVEL_CHILDREN && r.shape == PROTO_SHAPE_settled)
