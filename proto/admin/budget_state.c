@@ -34,6 +34,11 @@ bool admin_has_budget_rows(unsigned query)
            query == PROTO_QUERY_member_budgets;
 }
 
+bool admin_budget_is_key_default(const struct proto_budget_row *row)
+{
+    return row->scope == PROTO_SCOPE_key && proto_str_eq(row->selector, proto_str_of("*"));
+}
+
 bool admin_budget_state_applies(const struct admin_field *f, const struct proto_budget_row *row)
 {
     const void *value = (const char *)row + f->at;

@@ -264,6 +264,8 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
         admin_zone_write_row(doc, to, &row->orgs, op->rows == NULL);
     if (admin_has_budget_rows(op->query))
         admin_budget_state_write(doc, to, &row->budget, vault);
+    if (admin_has_budget_rows(op->query) && admin_budget_is_key_default(&row->budget))
+        admin_put(doc, to, "default", yyjson_mut_true(doc));
     if (lacks_forecast(op->query, row)) {
         admin_put(doc, to, "forecast", yyjson_mut_null(doc));
         yyjson_mut_obj_remove_key(to, "forecast_nanos");
@@ -335,6 +337,9 @@ void admin_write_change(yyjson_mut_val *to, const struct admin_reader *r,
     admin_write_fields(doc, to, admin_answer(result->shape), &result->body, NULL);
     if (op->command == PROTO_CMD_budget_put) /* whether it was needed */
         admin_put(doc, to, "override", yyjson_mut_bool(doc, result->flags & PROTO_FLAG_OVERRIDE));
+    /* The command of a default for keys or members does not have the mark. */
+    if (op->command == PROTO_CMD_budget_put && admin_is_true(r->object, "default"))
+        admin_put(doc, to, "default", yyjson_mut_true(doc));
     if (op->now.name)
         admin_put(doc, to, op->now.name, yyjson_mut_bool(doc, op->now.is));
 }

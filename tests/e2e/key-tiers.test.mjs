@@ -152,3 +152,20 @@ test('F123_an_org_file_has_tiers_and_wrong_input_is_named', async () => {
     assert.match((await api.send('limit/put', { scope: 'key', subject: '*', rpm: 1 })).json.error.message, /subject.*one key/);
     assert.match((await api.send('prompt/put', { scope: 'key', subject: '*', text: 'hi' })).json.error.message, /subject.*one key/);
 });
+
+test('F123_a_tier_is_shown_as_a_default_and_not_as_unused', async () => {
+    const { org, api, tier, signUp, show, served } = await makeOrg('shown');
+    const put = (more) => tier('free', '0.13', { team: 'free', default: true, ...more });
+    const preview = await put({ dry_run: true });
+    assert.equal(preview.changes.find(({ field }) => field === 'default').after, true);
+    assert.deepEqual([(await put()).default, (await put({ update: true })).default], [true, true]);
+    const [ann] = await Promise.all(['ann', 'bo'].map((label) => signUp(label, { team: 'free' })));
+    await api.ok('budget/put', { scope: 'key', subject: 'bo', limit: '1' });
+    assert.equal(await served(ann, 1), 1);
+
+    const [each, own] = (await api.ok('budget/list')).budgets;
+    assert.deepEqual([each.default, each.matched, each.notice], [true, null, undefined]);
+    assert.deepEqual([own.default, own.matched, own.notice], [false, false, 'no call has counted in this window']);
+    assert.equal((await show('free', 'ann')).matched, true);
+    assert.match(await screenOf(org, 'budget list'), /each key of free[^]*default/);
+});

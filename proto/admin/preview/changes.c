@@ -2,6 +2,7 @@
  * Works out a preview's `changes` from the table of operations. A field of a request sets the column
  * of the same name in the noun's list. The row before the change is then compared with the row after.
  */
+#include "proto/admin/budget_state.h"
 #include "proto/admin/preview/hook.h"
 
 static const struct admin_field *column_for(const struct admin_preview *p,
@@ -43,6 +44,9 @@ void preview_merge(struct admin_preview *p)
 static yyjson_mut_val *value_of(struct admin_preview *p, const struct admin_field *column,
                                 const union admin_row *row)
 {
+    if (p->task->op->command == PROTO_CMD_budget_put && strcmp(column->name, "default") == 0 &&
+        admin_budget_is_key_default(&row->budget))
+        return yyjson_mut_true(p->doc);
     yyjson_mut_val *object = yyjson_mut_obj(p->doc);
     admin_write(p->doc, object, column, row);
     return yyjson_mut_obj_remove_key(object, column->name);
