@@ -24,7 +24,7 @@ await cluster.startNode(1);
 await cluster.leader();
 addCourier(cluster, 1, await startReceivers({ after }, cluster), 10_000);
 await cluster.startEdge(1);
-await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.50' }) });
+await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.50' }), dear: priced({ input_cost_per_request: '2' }) });
 await Tenant.create(cluster, 'acme', { deposit: '100' });
 const [hookPort] = await freePorts(1);
 const hookUrl = `http://127.0.0.1:${hookPort}/holdfast`;
@@ -34,16 +34,26 @@ assert.equal(install, 'npm install openapi-fetch standardwebhooks');
 symlinkSync(join(root, 'tests/e2e/node_modules'), join(cluster.dir, 'node_modules'));
 const { stdout } = await type(cluster, [
     ...linesUnder(GUIDE, 'Set up tiers').map((line) => line.replace('http://127.0.0.1:7480', cluster.made.web).replace('https://app.example.com/holdfast', hookUrl)),
-    'echo "$HOLDFAST_TOKEN $HOLDFAST_ADMIN_URL $WEBHOOK_SECRET"',
+    'echo "$ADMIN_TOKEN $ADMIN_URL $WEBHOOK_SECRET"',
 ].join('\n'));
 const [token, url, secret] = stdout.trim().split('\n').at(-1).split(' ');
-Object.assign(process.env, { HOLDFAST_TOKEN: token, HOLDFAST_ADMIN_URL: url, WEBHOOK_SECRET: secret });
-await run('bash', ['-ec', generate.replace('npx ', `${join(root, 'tests/lint/node_modules/.bin')}/`)], { cwd: cluster.dir, env: { HOLDFAST_ADMIN_URL: url } });
+Object.assign(process.env, { ADMIN_TOKEN: token, ADMIN_URL: url, WEBHOOK_SECRET: secret });
+await run('bash', ['-ec', generate.replace('npx ', `${join(root, 'tests/lint/node_modules/.bin')}/`)], { cwd: cluster.dir, env: { ADMIN_URL: url } });
 const [, source] = /^```ts\n(.*?)^```$/ms.exec(readFileSync(join(root, 'docs', GUIDE), 'utf8')) ?? assert.fail('the guide has no program');
 writeFileSync(join(cluster.dir, 'customers.mts'), source);
 const backend = await import(join(cluster.dir, 'customers.mts'));
 const admin = new Admin(url).bearer(token);
 const call = async (/** @type {string} */ key) => (await post(cluster.edgeUrl(1), key, chat('flat'))).status;
+
+/** Runs the guide's receiver until the test ends. @param {import('node:test').TestContext} t */
+async function receive(t) {
+    /** @type {{alerts: any[], forStaff: any[]}} */
+    const { alerts, forStaff } = { alerts: [], forStaff: [] };
+    const server = backend.receiveAlerts(async (/** @type {any} */ alert) => alerts.push(alert), async (/** @type {any} */ alert) => forStaff.push(alert));
+    await once(server.listen(hookPort, '127.0.0.1'), 'listening');
+    t.after(() => server.close().closeAllConnections());
+    return { alerts, forStaff };
+}
 
 test('F123 the program compiles strictly, and no response has lost its own fields', async () => {
     writeFileSync(join(cluster.dir, 'fields.mts'), `import type { components } from './holdfast.js';
@@ -68,11 +78,7 @@ test('F123 parallel and repeated sign-ups give each customer one key', async () 
 });
 
 test('F123 a customer whose ID is the number of another key runs out, upgrades and is billed', async (t) => {
-    /** @type {{name: string, percent: number}[]} */
-    const alerts = [];
-    const server = backend.receiveAlerts(async (/** @type {any} */ alert) => alerts.push(alert));
-    await once(server.listen(hookPort, '127.0.0.1'), 'listening');
-    t.after(() => server.close().closeAllConnections());
+    const { alerts } = await receive(t);
     const { keys } = await admin.ok('key/list');
     const { label: customer, key: number } = keys.find((/** @type {any} */ one) => one.label !== String(one.key));
     const other = String(number);
@@ -89,7 +95,7 @@ test('F123 a customer whose ID is the number of another key runs out, upgrades a
     await backend.upgrade(customer, 'pro', 'A-1');
     assert.equal(await call(key), 200);
     const { left, reset } = await backend.balance(customer);
-    assert.equal(left, '48.50');
+    assert.deepEqual([left, (await admin.ok(`customer/show?name=${customer}`)).left], ['48.50', '48.50']);
     assert.match(reset, /-01T00:00:00/);
     await backend.upgrade(customer, 'free', 'A-2');
     await backend.upgrade(customer, 'pro', 'A-1');
@@ -103,4 +109,21 @@ test('F123 a customer whose ID is the number of another key runs out, upgrades a
     assert.deepEqual([bill.total, bill.final], ['1.80', false]);
     assert.equal((await backend.invoice(other, 'this')).total, '0.00');
     await assert.rejects(backend.balance('999'), (/** @type {any} */ error) => error.cause.error.code === 'KEY_UNKNOWN');
+});
+
+test('F123 the receiver gets a refusal and the organisation’s own alert', async (t) => {
+    const { alerts, forStaff } = await receive(t);
+    const key = await backend.signUp('early');
+    assert.equal((await post(cluster.edgeUrl(1), key, chat('dear'))).status, 402);
+    await admin.ok('budget/put', { scope: 'org', limit: '0.50', mode: 'alert_only', from_zero: true, override: true });
+    assert.equal(await call(key), 200);
+    await until('the refusal', () => alerts.some(({ kind, name }) => kind === 'refusal' && name === 'early'));
+    await until('the alert for the staff', () => forStaff.some(({ scope }) => scope === 'org'));
+    assert.deepEqual(alerts.filter(({ scope }) => scope !== 'key'), []);
+});
+
+test('F123 a repeated sign-up throws once the key was rotated', async () => {
+    await backend.signUp('rotated');
+    await admin.ok('key/rotate', { key: 'name:rotated' });
+    await assert.rejects(backend.signUp('rotated'), /rotated or revoked/);
 });
