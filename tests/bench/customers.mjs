@@ -102,7 +102,7 @@ function judged(value, most, digits) {
     return `${value.toFixed(digits)} missed`;
 }
 
-/** The search is for one of the newest keys, so it reads all keys. */
+/** The search is for the label of one of the newest keys. */
 async function measurePage(t, site, runs) {
     const browser = await launchBrowser();
     t.after(() => browser.close());

@@ -40,17 +40,19 @@ async function exactKeys(text) {
 }
 
 /**
- * Keys with this very label or address come first. The search ends early if the person has typed on.
+ * Keys with this very label or address come first. The search ends early if there is such a key, or if the
+ * person has typed on.
  * @param {string} find @param {number} after @param {(key: Key) => boolean} isShown @returns {Promise<Part>}
  */
 export async function foundKeys(find, after, isShown) {
     const search = find.trim().replace(/^sk-hf-([a-z0-9]+).*/, '$1'); // The rest of a key is its secret.
+    const exact = after ? [] : (await exactKeys(search)).filter(isShown);
     let requests = 0;
     const isEnough = (/** @type {Key[]} */ rows) =>
-        ++requests === REQUESTS_MAX || rows.filter(isShown).length > KEYS_AT_FIRST || route().query.find !== find;
-    const [exact, { rows, next }] = await Promise.all([after ? [] : exactKeys(search), getPages('key/list', { search, after }, isEnough)]);
+        ++requests === REQUESTS_MAX || exact.length > 0 || rows.filter(isShown).length > KEYS_AT_FIRST || route().query.find !== find;
+    const { rows, next } = await getPages('key/list', { search, after }, isEnough);
     const found = rows.filter(isShown);
-    const all = [...exact.filter(isShown).slice(0, KEYS_AT_FIRST), ...found.slice(0, KEYS_AT_FIRST)];
+    const all = [...exact.slice(0, KEYS_AT_FIRST), ...found.slice(0, KEYS_AT_FIRST)];
     return {
         keys: [...new Map(all.map((key) => [key.key, key])).values()],
         next: found.length > KEYS_AT_FIRST ? found[KEYS_AT_FIRST - 1].key : next,
