@@ -168,6 +168,8 @@ int handover_ask(struct handover_successor *s, const char *identity, char error[
             remember(s, m.fd, m.text);
             break;
         case HANDOVER_SIGNERS:
+            if (s->signers >= 0)
+                (void)close(s->signers);
             s->signers = m.fd;
             break;
         case HANDOVER_UNREADY:

@@ -455,8 +455,7 @@ struct core_org {
     /* From PROTO_LEVEL_CHILDREN on. */
     struct core_aside aside;
     uint16_t provider_budgets; /* as budgets_in_scope */
-    uint16_t key_defaults;     /* likewise, from PROTO_LEVEL_KEY_DEFAULTS on (budget_spender.h) */
-    uint8_t pad3[4];
+    uint8_t pad3[6];
     uint8_t ceiling; /* enum proto_ceiling, from PROTO_LEVEL_CEILING on */
     uint8_t refusal_mail;   /* from PROTO_LEVEL_REFUSAL_MAIL on (refusal_mail.h) */
     uint16_t target_scopes; /* as limit_scopes, for target limits (target_limit.h) */

@@ -6,6 +6,7 @@
  * - An incumbent makes an offer only for its own configuration, and retires only after that.
  * - Neither side leaks a descriptor.
  */
+#include "edge/exchange/generation.h"
 #include "edge/handover/identity.h"
 #include "edge/handover/incumbent.h"
 #include "edge/handover/successor.h"
@@ -87,7 +88,7 @@ static void tell_successor(struct fuzz_source lines)
     char error[BASE_CONF_ERROR];
     FUZZ_HOLDS(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK, 0, ends) == 0);
     const struct sent sent = send_lines(ends[0], lines);
-    struct handover_successor s = {.channel = ends[1], .supervisor = -1};
+    struct handover_successor s = {.channel = ends[1], .signers = -1, .supervisor = -1};
     memset(error, '?', sizeof error);
     const int result = handover_ask(&s, IDENTITY, error);
     FUZZ_HOLDS(result != 1 || (sent.offer && s.n_old > 0));
@@ -95,7 +96,17 @@ static void tell_successor(struct fuzz_source lines)
     FUZZ_HOLDS(s.n_old <= HAND_OVER_OLD_MAX);
     for (unsigned i = 0; i < s.n_old; i++)
         FUZZ_HOLDS(s.old[i].fd < 0 || close(s.old[i].fd) == 0);
+    FUZZ_HOLDS(s.signers < 0 || close(s.signers) == 0);
     FUZZ_HOLDS(close(ends[0]) == 0 && close(ends[1]) == 0);
+}
+
+/* This function keeps one reference, so that the generation is never freed. */
+static struct edge_generation *newest(void *arg)
+{
+    static struct edge_config config;
+    static struct edge_generation generation = {
+        .references = 1, .config = &config, .targets = &config.targets};
+    return edge_generation_take(&generation);
 }
 
 static void on_retire(void *retirements)
@@ -127,6 +138,7 @@ static void tell_incumbent(struct fuzz_source lines)
     struct handover_incumbent in = {.config = &config,
                                     .identity = IDENTITY,
                                     .reloads = &reloads,
+                                    .newest = newest,
                                     .on_retire = on_retire,
                                     .on_ended = on_ended,
                                     .arg = &retirements};

@@ -120,12 +120,18 @@ static void F15_the_first_calls_of_a_customer_fit_together(void **state)
     assert_int_equal(served, 37);
 }
 
+static void pretend_open_holds(struct rig *g, uint32_t n)
+{
+    struct core_org *o = (void *)rig_stored(&below, CORE_TABLE_org)->value;
+    o->open_holds = n;
+    g->m->group.open_holds = n;
+}
+
 static void F12_open_holds_are_capped(void **state)
 {
     struct rig *g = *state;
     rig_restart(g, &below);
-    struct core_org *o = (void *)rig_stored(&below, CORE_TABLE_org)->value;
-    o->open_holds = CORE_OPEN_HOLDS_MAX - 1;
+    pretend_open_holds(g, CORE_OPEN_HOLDS_MAX - 1);
     reserve(g, 100, 0, PROTO_OK);
     reserve(g, 100, 0, PROTO_QUOTA_EXCEEDED);
     map_clear(&below);
@@ -149,8 +155,7 @@ static void F12_one_key_does_not_take_all_places(void **state)
     struct proto_uuid hold;
     assert_int_equal(key_create(g, 1, "0000key2", 101), 2);
     rig_restart(g, &below);
-    struct core_org *o = (void *)rig_stored(&below, CORE_TABLE_org)->value;
-    o->open_holds = CORE_OPEN_HOLDS_MAX - 10;
+    pretend_open_holds(g, CORE_OPEN_HOLDS_MAX - 10);
     assert_int_equal(take_places(g, 100, &hold), 5);
     assert_int_equal(take_places(g, 101, &hold), 3);
     assert_int_equal(take_places(g, 100, &hold), 0);

@@ -274,7 +274,7 @@ static void add_of_key(struct core_machine *m, const struct core_subject *s,
                        struct core_budget_matches *matches)
 {
     add_numbered(m, s, PROTO_SCOPE_key, s->key, matches);
-    if (s->org->key_defaults != 0)
+    if (may_have_budgets(s, CORE_KEY_DEFAULTS))
         add_all_defaults(m, s, PROTO_SCOPE_key, may_have_budgets(s, PROTO_SCOPE_key), matches);
 }
 

@@ -46,6 +46,10 @@ struct core_budget_matches {
     struct core_budget_match e[CORE_HOLD_COUNTERS_ALL];
 };
 
+/* No scope has this number. So from PROTO_LEVEL_KEY_DEFAULTS on, its place in budgets_in_scope
+ * counts the defaults for keys. */
+enum { CORE_KEY_DEFAULTS = 0 };
+
 /* Returns the org's count of live budgets in the scope, which saves lookups while it is 0. Returns
  * NULL if the org's record has no count for the scope. */
 static inline uint16_t *core_budgets_in_scope(struct core_org *org, unsigned scope)

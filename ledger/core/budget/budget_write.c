@@ -184,7 +184,7 @@ static void count_in_scope(struct core_machine *m, struct core_command *x,
 {
     uint16_t *count = core_budgets_in_scope(x->org, b->scope);
     if (b->scope == PROTO_SCOPE_key && b->wildcard)
-        count = &x->org->key_defaults;
+        count = core_budgets_in_scope(x->org, CORE_KEY_DEFAULTS);
     if (count)
         add_to_count(count, more);
     if (b->scope != PROTO_SCOPE_member)
