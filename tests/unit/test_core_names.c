@@ -2,7 +2,7 @@
  * Budgets that count for each name, and how many names and holds there can be.
  */
 #include "core_rig.h"
-#include "ledger/core/record.h"
+#include "ledger/core/state.h"
 #include "proto/rules/window.h"
 
 static void F15_one_rule_one_counter_for_each(void **state)
