@@ -21,6 +21,30 @@ struct proto_str draw_sign_in_label(struct proto_str public)
     return proto_str_of(text);
 }
 
+#define RUN_LABEL "run-7f3a91c2e05b"
+
+static uint32_t user_of_killed_run(const struct draw *x)
+{
+    for (const struct shadow_key *k = x->o->key + 1; k <= x->o->key + x->o->keys; k++)
+        if (k->user != 0 && !k->revoked && strcmp(k->label.s, RUN_LABEL) == 0 &&
+            k->expires_us <= shadow_now(x->s))
+            return k->user;
+    return 0;
+}
+
+/* A series of keys fills a user's quota. The key of a killed run must then make room. */
+static void draw_series(const struct draw *x, struct proto_key_create *v)
+{
+    const uint32_t user = user_of_killed_run(x);
+    draw_repeat(x, user != 0 ? 3 : 40, 21);
+    if (user == 0 || x->d->again == 0)
+        return;
+    x->c->head.cred = secret_of(secret_number(&x->s->operator_hash));
+    v->member = user;
+    v->personal = true;
+    v->team = 0;
+}
+
 void draw_key_create(const struct draw *x)
 {
     struct proto_key_create *v = &x->c->body.key_create;
@@ -36,12 +60,12 @@ void draw_key_create(const struct draw *x)
         v->window = PROTO_WINDOW_daily;
         v->budget = x->d->scale * below(x, 20);
         if (rare(x, 2)) { /* of a run that was killed */
-            v->label = proto_str_of("run-7f3a91c2e05b");
+            v->label = proto_str_of(RUN_LABEL);
             v->window = PROTO_WINDOW_absolute;
             v->expires_us = shadow_now(x->s) + MINUTE;
         }
     } else if (x->d->longest > 21) {
-        draw_repeat(x, 40, 21);
+        draw_series(x, v);
     }
     if (v->window == 0 && x->o->keys % 3 == 0)
         v->label = draw_sign_in_label(v->public);

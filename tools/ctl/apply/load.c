@@ -118,7 +118,8 @@ static void load_values(struct apply *a, struct org_record *r)
             v = org_default(a->doc, r, f);
         tree_put(a->doc, r->values, f->name, v);
     }
-    if (r->kind == ORG_BUDGET && org_is_record_default(r->values)) /* A file needs no mark for it. */
+    /* A file needs no mark for such a default. */
+    if (r->kind == ORG_BUDGET && org_is_record_default(r->values))
         tree_put(a->doc, r->values, "default", yyjson_mut_false(a->doc));
 }
 
