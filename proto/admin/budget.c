@@ -35,7 +35,6 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(budget_row, key_revoked, SWITCH),
     ADMIN_SPARSE(budget_row, models, MODELS),
     ADMIN(budget_row, "member", member, NUMBER, NULL, .detail = true, .sparse = true),
-    ADMIN(budget_row, "key", key, NUMBER, NULL, .detail = true, .sparse = true),
     ADMIN(budget_row, "email", address, SEALED, NULL, .sparse = true),
     ADMIN_SPARSE(budget_row, forecast, MONEY),
     ADMIN(budget_row, "outlook", outlook, NAMED, NULL, .sparse = true,
@@ -50,6 +49,7 @@ static const struct admin_field row[] = {
     ADMIN(budget_row, "team", team, NUMBER, NULL, .detail = true, .sparse = true),
     ADMIN_SPARSE(budget_row, team_name, TEXT),
     ADMIN(budget_row, "default", replaceable, SWITCH, NULL, .detail = true, .sparse = true),
+    ADMIN(budget_row, "key", key, NUMBER, NULL, .detail = true, .sparse = true),
     {0}};
 static const struct admin_field list[] = {
     ADMIN(
