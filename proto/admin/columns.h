@@ -23,10 +23,11 @@ static inline bool admin_is_fixed_column(const struct admin_operation *op,
 {
     switch (op->query) {
     case PROTO_QUERY_budgets:
-        return strcmp(f->name, "set_aside") != 0 && strcmp(f->name, "default") != 0;
+        return strcmp(f->name, "set_aside") != 0 && strcmp(f->name, "default") != 0 &&
+               strcmp(f->name, "key") != 0;
     case PROTO_QUERY_budget:
     case PROTO_QUERY_member_budgets:
-        return strcmp(f->name, "default") != 0;
+        return strcmp(f->name, "default") != 0 && strcmp(f->name, "key") != 0;
     case PROTO_QUERY_orgs:
         return strcmp(f->name, "set_aside") != 0 && strcmp(f->name, "ceiling") != 0 &&
                strcmp(f->name, "refusal_mail") != 0;

@@ -4,11 +4,13 @@
 #include "proto/admin/openapi_parts.h"
 
 /* clang-format off */
+/* NOLINTBEGIN(bugprone-macro-parentheses): the arguments are parts of one string literal. */
 #define ALERT(kinds, required, fields) \
     OBJECT("'id','kind','title','time','org'" required, \
         "'id':{'type':'string','description':'the same in every delivery of this alert'}," \
         "'kind':{'type':'string','enum':[" kinds "]}," TEXT("title") "," TEXT("time") "," \
         TEXT("org") "," TEXT("org_name") "," TEXT("org_title") fields)
+/* NOLINTEND(bugprone-macro-parentheses) */
 #define BUDGET_REQUIRED ",'budget','scope','percent','refused','spent','limit','window'"
 #define BUDGET \
     "," COUNT("budget") "," TEXT("label") "," TEXT("scope") "," \

@@ -34,7 +34,7 @@ static void pick_wider(struct page *p, struct core_picks *picks, uint32_t team)
 {
     pick_indexed(p, picks, PROTO_SCOPE_org, false, 0, core_str("", 0));
     pick_indexed(p, picks, PROTO_SCOPE_team, false, team, core_str("", 0));
-    for (uint8_t scope = 1; scope <= PROTO_SCOPE_LAST; scope++) {
+    for (uint8_t scope = 1; scope <= (uint8_t)PROTO_SCOPE_LAST; scope++) {
         pick_defaults(p, picks, scope, 0);
         pick_defaults(p, picks, scope, team);
     }

@@ -718,7 +718,7 @@ uint32_t core_budget_delete_all(struct core_machine *m, struct core_command *x, 
     uint32_t n = delete_indexed(m, x, &own);
     if (scope != PROTO_SCOPE_team)
         return n;
-    for (uint8_t each = 1; each <= PROTO_SCOPE_LAST; each++) {
+    for (uint8_t each = 1; each <= (uint8_t)PROTO_SCOPE_LAST; each++) {
         const struct core_budget of_team = {.scope = each, .wildcard = true, .team = subject};
         if (proto_scope_has_defaults(each))
             n += delete_indexed(m, x, &of_team);
