@@ -30,7 +30,8 @@ static inline bool admin_is_fixed_column(const struct admin_operation *op,
         return strcmp(f->name, "default") != 0 && strcmp(f->name, "key") != 0;
     case PROTO_QUERY_orgs:
         return strcmp(f->name, "set_aside") != 0 && strcmp(f->name, "ceiling") != 0 &&
-               strcmp(f->name, "refusal_mail") != 0;
+               strcmp(f->name, "refusal_mail") != 0 && strcmp(f->name, "key_count") != 0 &&
+               strcmp(f->name, "budget_count") != 0 && strcmp(f->name, "last_key") != 0;
     case PROTO_QUERY_keys:
         return strcmp(f->name, "children") != 0 && strcmp(f->name, "has_children") != 0 &&
                strcmp(f->name, "blocked_by") != 0 && strcmp(f->name, "customer") != 0;
