@@ -46,7 +46,8 @@ const CHANGES = [
 
 const READS = [
     'org list', 'org show', 'org show --org nobody ! ORG_UNKNOWN', 'settings show', 'member list', 'member show --member ann@example.com',
-    'invite list --all', 'team list', 'key list', 'child list', 'customer list', 'billing show', 'payment list', 'payment show --payment 1 ! NOT_FOUND',
+    'invite list --all', 'team list', 'key list', 'key show --key 1', 'child list', 'customer list', 'customer show --name ann',
+    'billing show', 'payment list', 'payment show --payment 1 ! NOT_FOUND',
     'plan all', 'plan list', 'budget list', 'budget members', 'budget show --budget each --name globex', 'limit list', 'guardrail list',
     'guardrail show --name strict', 'guardrail bindings', 'prompt list', 'hold list', 'batch list', 'batch show --batch 1 ! NOT_FOUND',
     'batch quota', 'statement', 'statement --customer globex --markup 20%', 'usage --by key', 'usage --customer Globex --since 2025-01-01',

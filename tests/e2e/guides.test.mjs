@@ -27,7 +27,7 @@ async function setUp(t) {
 
 test('F49_F90_each_member_gets_a_budget', async (t) => {
     const { m, paste, accept } = await setUp(t);
-    const [team, members, teamDefault, lead] = blocks('budgets');
+    const [team, members, teamDefault, tier, lead] = blocks('budgets');
     const limitOf = async (email) => {
         m.key = field('api_key', await paste(`holdfastctl key create --member ${email}`));
         return (await m.call()).headers.get('x-holdfast-budget-limit');
@@ -44,12 +44,14 @@ test('F49_F90_each_member_gets_a_budget', async (t) => {
     assert.equal(await limitOf('bob@example.com'), '250.00');
     await paste(lead);
     assert.equal((await m.ctl('member', 'show', '--member', 'ann@example.com')).lead, true);
+    m.key = field('api_key', await paste(tier));
+    assert.equal((await m.call()).headers.get('x-holdfast-budget-limit'), '50.00');
 });
 
 test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
     const { m, paste } = await setUp(t);
     const reset = blocks('budgets').find((block) => block.includes('budget delete'));
-    const examples = blocks('budgets').filter((block) => block !== reset && !/--scope member|--member/.test(block));
+    const examples = blocks('budgets').filter((block) => block !== reset && !/--scope member|--member|--team pro /.test(block));
     m.key = field('api_key', await paste(...examples));
     const { budgets } = await m.ctl('budget', 'list');
     assert.deepEqual(budgets.map((b) => [b.mode, b.scope, b.window, b.limit, b.soft_limit, b.raised]), [
