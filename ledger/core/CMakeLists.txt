@@ -20,7 +20,7 @@ add_library(holdfast_core STATIC
     billing/billing.c billing/billing_rows.c billing/by_hand.c billing/debt.c billing/fee.c
     billing/payment.c billing/payment_report.c billing/plan.c billing/topup.c
     budget/budget_added.c budget/budget_binding.c budget/budget_carry.c budget/budget_check.c
-    budget/budget_count.c
+    budget/budget_count.c budget/budget_match.c
     budget/budget_default.c budget/budget_mail.c budget/budget_spender.c budget/budget_model.c
     budget/budget_others.c budget/budget_picks.c
     budget/budget_raise.c budget/budget_rows.c budget/budget_state.c
