@@ -113,7 +113,7 @@ static bool stops_something(struct core_machine *m, const struct core_command *x
     }
 }
 
-enum proto_code core_allowance_check(struct core_machine *m, const struct core_command *x)
+enum proto_code core_allowance_check_unchanged(struct core_machine *m, const struct core_command *x)
 {
     if (x->who.login->kind == CORE_LOGIN_USED_LINK)
         return PROTO_UNAUTHENTICATED;
@@ -126,7 +126,15 @@ enum proto_code core_allowance_check(struct core_machine *m, const struct core_c
     const struct core_user *u = core_user_get(m, &x->org_id, x->who.user);
     const bool used_up = counts_for_org(x) ? has_no_change_left(m, x)
                                            : u && own_changes(m, u) >= CORE_USER_CHANGES_MAX;
-    return used_up && !stops_something(m, x) ? PROTO_LIMIT_REQUESTS : PROTO_OK;
+    return used_up ? PROTO_LIMIT_REQUESTS : PROTO_OK;
+}
+
+enum proto_code core_allowance_check(struct core_machine *m, const struct core_command *x)
+{
+    const enum proto_code code = core_allowance_check_unchanged(m, x);
+    if (code == PROTO_LIMIT_REQUESTS && stops_something(m, x))
+        return PROTO_OK;
+    return code;
 }
 
 /* A used link stays known, so that a retry of the command that used it gets its first answer. */

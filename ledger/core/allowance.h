@@ -18,8 +18,11 @@ uint32_t core_changes_used(struct core_machine *m, const struct proto_uuid *id,
 uint32_t core_changes_max(struct core_machine *m, const struct proto_uuid *id,
                           const struct core_org *org);
 
-/* Both are for a command of a login. The check changes nothing. */
+/* These are for a command of a login. The checks change nothing. */
 enum proto_code core_allowance_check(struct core_machine *m, const struct core_command *x);
+/* The same for a command that will change nothing, such as a duplicate. It stops nothing either. */
+enum proto_code core_allowance_check_unchanged(struct core_machine *m,
+                                               const struct core_command *x);
 /* After the command has run. */
 void core_allowance_use(struct core_machine *m, const struct core_command *x);
 

@@ -42,6 +42,18 @@ static uint32_t audits_of(struct core_machine *m, const struct proto_uuid *org_i
     return org ? org->audits : m->group.audits;
 }
 
+/* Other senders, such as API keys, have no allowance, so nothing would bound their records. */
+static bool may_have_records(const struct core_command *x)
+{
+    const uint32_t to_change = PROTO_RIGHT_manage | PROTO_RIGHT_account | PROTO_RIGHT_providers;
+    return (x->who.rights & to_change) != 0;
+}
+
+static bool has_attempt(const struct core_command *x)
+{
+    return x->c->head.attempt.n > 0 && may_have_records(x);
+}
+
 static bool is_resent(const struct core_repeat *r, const struct proto_attempt *a)
 {
     return r != NULL && proto_uuid_eq(&r->attempt, &a->id) && r->steps > a->steps;
@@ -49,7 +61,7 @@ static bool is_resent(const struct core_repeat *r, const struct proto_attempt *a
 
 bool core_repeat_refuses(struct core_machine *m, struct core_command *x)
 {
-    if (x->c->head.attempt.n == 0)
+    if (!has_attempt(x))
         return false;
     const struct proto_attempt *a = x->c->head.attempt.e;
     const struct core_repeat *r = find(m, &a->key);
@@ -178,7 +190,7 @@ static void take_answer(struct core_repeat *r, const struct core_command *x, uin
 void core_repeat_note(struct core_machine *m, const struct core_command *x, uint32_t audits)
 {
     const struct proto_command_head *head = &x->c->head;
-    if (head->attempt.n == 0 || x->trial || x->r->code != PROTO_OK)
+    if (!has_attempt(x) || x->trial || x->r->code != PROTO_OK)
         return;
     const struct proto_attempt *a = head->attempt.e;
     struct core_repeat next = {
@@ -212,10 +224,10 @@ void core_repeat_note(struct core_machine *m, const struct core_command *x, uint
 
 void core_repeat_note_unchanged(struct core_machine *m, struct core_command *x)
 {
-    if (x->c->head.attempt.n == 0 || x->r->code != PROTO_OK)
+    if (!has_attempt(x) || x->r->code != PROTO_OK)
         return;
     const bool counts = x->who.login != NULL && find(m, &x->c->head.attempt.e->key) == NULL;
-    const enum proto_code code = counts ? core_allowance_check(m, x) : PROTO_OK;
+    const enum proto_code code = counts ? core_allowance_check_unchanged(m, x) : PROTO_OK;
     if (code != PROTO_OK) {
         *x->r = (struct proto_result){.code = code};
         return;
@@ -235,12 +247,10 @@ static enum proto_code check_end(const struct proto_command *c)
                          c->body.repeat_end.status != 0);
 }
 
-/* Other senders change nothing and have no allowance, so nothing would bound their records. */
 static enum proto_code may_end(struct core_machine *m, const struct core_command *x)
 {
     (void)m;
-    const uint32_t to_change = PROTO_RIGHT_manage | PROTO_RIGHT_account | PROTO_RIGHT_providers;
-    return x->who.rights & to_change ? PROTO_OK : PROTO_FORBIDDEN;
+    return may_have_records(x) ? PROTO_OK : PROTO_FORBIDDEN;
 }
 
 static void run_end(struct core_machine *m, struct core_command *x)

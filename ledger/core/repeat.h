@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The steps of admin requests that have an Idempotency-Key (proto/message/repeat.h). A record lives
  * for a day after its last step. Each record has cost its sender one change, so allowance.h bounds
- * their number.
+ * their number. Only the operator and the service for providers have records without an allowance.
+ * The command of any other sender without one, such as an API key, runs as if it had no attempt.
  */
 #ifndef HOLDFAST_LEDGER_CORE_REPEAT_H
 #define HOLDFAST_LEDGER_CORE_REPEAT_H

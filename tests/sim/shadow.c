@@ -754,6 +754,15 @@ static void end_plan_if_over(struct shadow *s, unsigned org, unsigned kind)
     shadow_plan_run_out(s, org);
 }
 
+/* The attempts of all other senders are ignored. */
+static bool has_requests(const struct shadow_sender *by)
+{
+    if (by->login && (by->login->invite || by->login->made_by == PROTO_CMD_link_make))
+        return false;
+    return by->role == PROTO_ROLE_operator || shadow_rank(by->role) >= 3 || by->user != 0 ||
+           (by->service_rights & PROTO_SERVICE_PROVIDERS) != 0;
+}
+
 static void execute(struct shadow *s, const struct proto_command *c,
                     const struct proto_hash *digest, struct proto_result *r)
 {
@@ -791,6 +800,12 @@ static void execute(struct shadow *s, const struct proto_command *c,
     if (code == PROTO_OK)
         code = check_id(s, c);
     const struct shadow_sender by = shadow_sender_of(s, &c->head.cred);
+    struct proto_command without_attempt;
+    if (c->head.attempt.n > 0 && !has_requests(&by)) {
+        without_attempt = *c;
+        without_attempt.head.attempt.n = 0;
+        c = &without_attempt;
+    }
     if (code == PROTO_OK) {
         s->about = shadow_org_found(s, &by, c);
         code = shadow_admit(s, &by, c, &org);

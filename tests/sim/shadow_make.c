@@ -795,7 +795,7 @@ void make_reset_and_note(void)
 void make_attempt(void)
 {
     static const uint8_t kinds[] = {PROTO_CMD_org_resume, PROTO_CMD_org_resume,
-                                    PROTO_CMD_team_delete, PROTO_CMD_repeat_end};
+                                    PROTO_CMD_team_delete, PROTO_CMD_repeat_end, PROTO_CMD_tally};
     struct proto_command c = command(kinds[rnd(sizeof kinds)], 0, w.operator);
     c.head.id = fresh_id(w.clock_us);
     c.head.attempt.n = 1;
@@ -808,6 +808,10 @@ void make_attempt(void)
         c.body.repeat_end.status = 200;
     if (c.head.kind == PROTO_CMD_team_delete)
         c.body.team_delete.team = 99;
+    if (c.head.kind == PROTO_CMD_tally) {
+        c.head.cred = secret_of(w.live_secret[0][any_key(0)]);
+        c.body.tally = (struct proto_tally){.calls = 3, .status = 429};
+    }
     send(&c);
     if (one_in(4))
         send(&c);

@@ -33,14 +33,17 @@ bool shadow_attempt_is_behind(struct shadow *s, const struct proto_command *c)
            (q->steps > 0 && !shadow_hash_eq(&q->digest, &a->digest));
 }
 
-/* A request that has changed nothing costs its sender one change. */
+/* A request that has changed nothing costs its sender one change. It has stopped nothing, so its
+ * command has no more allowance than repeat_end. */
 void shadow_attempt_pay(struct shadow *s, const struct shadow_sender *by,
                         const struct proto_command *c, struct proto_result *r)
 {
     if (c->head.attempt.n == 0 || r->code != PROTO_OK || !by->login ||
         request_of(s, c->head.attempt.e)->steps > 0)
         return;
-    const unsigned code = shadow_allowance(s, by, c);
+    const struct proto_command end = {.head.kind = PROTO_CMD_repeat_end};
+    const unsigned code =
+        shadow_allowance(s, by, c->head.kind == PROTO_CMD_session_start ? c : &end);
     if (code == PROTO_OK)
         shadow_allowance_use(s, by, c);
     else
