@@ -20,7 +20,8 @@ struct core_repeat {
     uint16_t status, answer_n;
     uint8_t result_n;
     uint8_t secret_kind; /* The kind of the command that has made the secret; 0: there is none. */
-    uint8_t pad[6];
+    uint16_t budget_revision; /* The revision of `budget` after that step. */
+    uint32_t budget;          /* The last budget that a step has put; 0: there is none. */
 };
 _Static_assert(sizeof(struct core_repeat) == 136, "repeat record");
 

@@ -59,6 +59,19 @@ static bool is_resent(const struct core_repeat *r, const struct proto_attempt *a
     return r != NULL && proto_uuid_eq(&r->attempt, &a->id) && r->steps > a->steps;
 }
 
+/* An attempt that takes over counts earlier spending long after the budget was put. An edit since
+ * then may have asked to start from zero, which the ledger cannot tell from other edits. */
+static bool could_undo_edit(struct core_machine *m, const struct core_command *x,
+                            const struct core_repeat *r)
+{
+    const struct proto_command *c = x->c;
+    if (r == NULL || proto_uuid_eq(&r->attempt, &c->head.attempt.e->id) ||
+        c->head.kind != PROTO_CMD_budget_put || c->body.budget_put.budget != r->budget)
+        return false;
+    const struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, &x->org_id, r->budget);
+    return b != NULL && b->revision != r->budget_revision;
+}
+
 bool core_repeat_refuses(struct core_machine *m, struct core_command *x)
 {
     if (!has_attempt(x))
@@ -69,9 +82,12 @@ bool core_repeat_refuses(struct core_machine *m, struct core_command *x)
     if (r != NULL)
         is_next = r->status == 0 && r->steps == a->steps &&
                   memcmp(r->digest.b, a->digest.b, sizeof a->digest.b) == 0;
-    if (is_next || is_resent(r, a))
+    if (!is_next && !is_resent(r, a))
+        core_answer(x, PROTO_IDEMPOTENT_REPEAT);
+    else if (could_undo_edit(m, x, r))
+        core_answer(x, PROTO_VERSION_CONFLICT);
+    else
         return false;
-    core_answer(x, PROTO_IDEMPOTENT_REPEAT);
     return true;
 }
 
@@ -176,6 +192,18 @@ static bool secret_has_ended(struct core_machine *m, const struct core_repeat *r
 
 /* ---- steps ---- */
 
+static void note_budget(struct core_machine *m, struct core_repeat *r, const struct core_command *x)
+{
+    if (x->c->head.kind != PROTO_CMD_budget_put)
+        return;
+    const struct core_budget *b =
+        core_get_numbered(m, CORE_TABLE_budget, &x->org_id, x->r->body.created.number);
+    if (b == NULL)
+        return;
+    r->budget = b->number;
+    r->budget_revision = b->revision;
+}
+
 /* Writes the command's result, and the attempt's answer after it. */
 static void take_answer(struct core_repeat *r, const struct core_command *x, uint8_t *tail)
 {
@@ -213,6 +241,7 @@ void core_repeat_note(struct core_machine *m, const struct core_command *x, uint
     if (a->answer.n > 0)
         take_answer(&next, x, tail);
     note_secret(&next, x);
+    note_budget(m, &next, x);
 
     struct core_key k;
     const size_t tail_n = (size_t)next.result_n + next.answer_n;

@@ -9,7 +9,9 @@
 
 #include "ledger/core/handler.h"
 
-/* Returns true, and answers x, if another attempt has got ahead of the command's attempt. */
+/* Returns true, and answers x, if another attempt has got ahead of the command's attempt. It also
+ * refuses, with VERSION_CONFLICT, if an attempt takes over and puts the request's budget again after
+ * others have edited that budget. */
 bool core_repeat_refuses(struct core_machine *m, struct core_command *x);
 /* Records the command as a step, if it was accepted and belongs to an attempt. `audits` is the
  * number of entries that the command has added to the audit trail. */

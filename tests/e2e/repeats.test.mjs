@@ -222,9 +222,23 @@ test('F123 the repeat of a new budget counts the spending that the first attempt
     const body = { scope: 'org', limit: '500', label: 'all' };
     await cutOff('all', 'budget/put', body, () => budgetCalled('all'));
     assert.equal((await budgetCalled('all')).spent, '0.00');
+    await api.ok('key/create', { label: 'unrelated', budget: '1' });
     const answer = await keyed(api, 'all').ok('budget/put', body);
     const { budget, spent } = await budgetCalled('all');
     assert.deepEqual([answer.budget, answer.counted, spent], [budget, true, (await org.show()).usage]);
+});
+
+test('F123 the repeat of a new budget does not undo a later start from zero', async () => {
+    const { api_key: secret, key } = await api.ok('key/create', { label: 'pat' });
+    assert.equal(await call(secret), 200);
+    await org.quiet();
+    const body = { scope: 'key', subject: key, limit: '1', label: 'fresh' };
+    await cutOff('fresh', 'budget/put', body, () => budgetCalled('fresh'));
+    await api.ok('budget/put', { ...body, from_zero: true });
+    const answer = await keyed(api, 'fresh').ok('budget/put', body);
+    assert.deepEqual([(await budgetCalled('fresh')).spent, answer.counted, await call(secret)], ['0.00', false, 200]);
+    assert.match(answer.notices.find(({ kind }) => kind === 'not_counted').text, /edited after the first request/);
+    assert.deepEqual(await keyed(other, 'fresh').ok('budget/put', body), answer);
 });
 
 test('F123 an update of a key and its budget that was cut off goes on, and keeps what was changed since', async () => {

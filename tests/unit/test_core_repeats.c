@@ -111,6 +111,75 @@ static void F123_the_duplicate_of_a_pause_needs_a_change(void **state)
     assert_true(core_org_get(g->m, &g->org)->paused);
 }
 
+/* Makes budget 1 as the first step of request 1, in attempt 1. */
+static void begin_budget(struct rig *g)
+{
+    raise_level(g, PROTO_LEVEL_REPEATS);
+    money(g);
+    struct proto_command c =
+        budget_command(g, PROTO_SCOPE_org, 0, "", PROTO_WINDOW_monthly, USD(10), HARD);
+    stamp(&c, 1, 1, 0);
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
+/* Returns a budget_put for budget 1 that changes no setting. */
+static struct proto_command edit_command(struct rig *g)
+{
+    struct proto_command c = command(g, PROTO_CMD_budget_put);
+    c.body.budget_put = (struct proto_budget_put){
+        .budget = 1, .given = 1U << offsetof(struct proto_budget_put_nth, budget)};
+    return c;
+}
+
+/* Counts the whole limit as spent, in a further step of request 1. */
+static unsigned count(struct rig *g, uint8_t attempt, uint32_t steps)
+{
+    uint8_t bytes[64];
+    struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
+    proto_counted_put(&w, &(struct proto_counted){.name = S(""), .amount = USD(10)});
+    struct proto_command c = edit_command(g);
+    c.body.budget_put.counted = (struct proto_str){(const char *)bytes, (uint32_t)w.n};
+    c.body.budget_put.counted_since_us = START_US;
+    stamp(&c, 1, attempt, steps);
+    return apply(g, &c);
+}
+
+static void F123_a_repeat_does_not_count_an_edited_budget(void **state)
+{
+    struct rig *g = *state;
+    begin_budget(g);
+    const struct proto_command edit = edit_command(g);
+    assert_int_equal(apply(g, &edit), PROTO_OK);
+    assert_int_equal(count(g, 2, 1), PROTO_VERSION_CONFLICT);
+    reserve(g, KEY, USD(1), PROTO_OK);
+
+    struct proto_command end = command(g, PROTO_CMD_repeat_end);
+    end.body.repeat_end.status = 200;
+    stamp(&end, 1, 2, 1);
+    assert_int_equal(apply(g, &end), PROTO_OK);
+}
+
+static void F123_a_repeat_counts_after_its_own_steps_and_other_changes(void **state)
+{
+    struct rig *g = *state;
+    begin_budget(g);
+    budget(g, PROTO_SCOPE_team, 1, "", PROTO_WINDOW_daily, USD(5), HARD);
+    assert_int_equal(count(g, 2, 1), PROTO_OK);
+    assert_int_equal(count(g, 3, 2), PROTO_OK);
+    reserve(g, KEY, USD(1), PROTO_BUDGET_EXCEEDED);
+}
+
+/* Parallel requests for the same budget edit it, and only the one that made it counts. */
+static void F123_the_first_attempt_counts_an_edited_budget(void **state)
+{
+    struct rig *g = *state;
+    begin_budget(g);
+    const struct proto_command edit = edit_command(g);
+    assert_int_equal(apply(g, &edit), PROTO_OK);
+    assert_int_equal(count(g, 1, 1), PROTO_OK);
+    reserve(g, KEY, USD(1), PROTO_BUDGET_EXCEEDED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -118,6 +187,9 @@ int main(void)
         RIG_TEST(F123_a_viewer_token_makes_no_record),
         RIG_TEST(F123_each_record_of_an_admin_costs_a_change),
         RIG_TEST(F123_the_duplicate_of_a_pause_needs_a_change),
+        RIG_TEST(F123_a_repeat_does_not_count_an_edited_budget),
+        RIG_TEST(F123_a_repeat_counts_after_its_own_steps_and_other_changes),
+        RIG_TEST(F123_the_first_attempt_counts_an_edited_budget),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

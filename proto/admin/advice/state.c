@@ -67,6 +67,8 @@ const char *advice_cause(unsigned code)
         return "the usage store is busy";
     case PROTO_USAGE_TOO_WIDE:
         return "the usage store has too many names for one report";
+    case PROTO_VERSION_CONFLICT: /* ledger/core/repeat.h */
+        return "the budget was edited after the first request";
     case ADMIN_NO_ANSWER:
         return "the ledger did not answer in time";
     default:
