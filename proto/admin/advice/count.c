@@ -13,6 +13,10 @@
  * So the sums are read again, and sent again, until they have not changed. Only the first command
  * can lower a counter. If calls end all the time, a last command adds all that the sums have grown by.
  * That may count a few calls twice, but drops none.
+ *
+ * The readings are not one snapshot. If a call ends between the reading of the former description's
+ * sums and that of the new ones, a recount keeps its charge as unexplained, and also lists it. The
+ * opposite order could drop the charge, and a count that is too low would break the ceiling.
  */
 #include "proto/admin/advice/state.h"
 
