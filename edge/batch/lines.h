@@ -43,9 +43,9 @@ struct batch_lines {
     struct edge_policy *policy;
     struct proto_hash salt;
     const struct batch_api *api;
-    /* If the edge accepts API keys from the LiteLLM gateway (the setting `foreign_keys`),
-     * `customer` is the end customer that the client has named in an HTTP header, or "" for none.
-     * Without that setting, `customer` is NULL. */
+    /* `customer` replaces the customer of every line. It comes from the API key or an HTTP header.
+     * If neither names one, it is NULL, or "" if lines may also name their customer as for the
+     * LiteLLM gateway (the setting `foreign_keys`). */
     const char *customer;
     /* `asked` is the model or alias that the batch's first line asks for. */
     char asked[PROTO_NAME_MAX + 1];

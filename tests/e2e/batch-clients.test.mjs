@@ -380,6 +380,30 @@ test('F115 a batch has the safety_identifier of its requests as its customer, if
     await refused(create(ann, { user: 'bob' }), 400, 'batch_mixed');
 });
 
+test('F123 a batch of a bound key belongs to its customer, whoever the requests name', async () => {
+    const { tenant, claude: unbound } = await customer();
+    const { openai, claude } = clients((await tenant.key('bound', '--customer', 'globex')).api_key);
+    await tenant.budget('customer', 'ann', '0.000001');
+    const budget = await tenant.budget('customer', 'globex', '1');
+    const requests = ['ann', 'bob', undefined].map((name, i) => ({ custom_id: `r${i}`, params: ask('hi', { metadata: { user_id: name } }) }));
+    const lines = ['ann', 'bob', undefined].map((user, i) => line(`r${i}`, ask('hi', { user }))).join('\n');
+    await refused(unbound.create({ requests }), 400, 'batch_mixed');
+
+    await claude.create({ requests });
+    assert.deepEqual(JSON.parse(posts.at(-1).body), JSON.parse(JSON.stringify({ requests })));
+    const file = await upload(openai, lines);
+    assert.deepEqual((await linesOf(openai, file.id)).map(({ body }) => body.user), ['ann', 'bob', undefined]);
+    await order(openai, file);
+    await control('end');
+    const { usage_nanos: usage } = await tenant.quiet();
+    assert.ok(usage > 0);
+    assert.equal((await tenant.counter(budget)).spent_nanos, usage);
+
+    await tenant.budget('customer', 'globex', '0.000001', '--window', 'daily');
+    await assert.rejects(claude.create({ requests }), { status: 402 });
+    await assert.rejects(order(openai, file), { status: 402 });
+});
+
 test('F72_the_overview_tells_why_money_stays_on_hold', async (t) => {
     const { tenant, openai } = await customer();
     await order(openai, await upload(openai, line('a', ask('hi'))));
