@@ -67,7 +67,7 @@
     X(51, price_update, notice)                                                                    \
     X(52, lifted_default, notice)                                                                  \
     X(53, sso_name, warning)                                                                       \
-    X(54, quota, warning)                                                                          \
+    X(54, quota, notice)                                                                           \
     X(55, unlike_edges, warning)
 /* A notice is no fault: it does not fail `status --check`, and only `repaired` sends an alert. */
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)

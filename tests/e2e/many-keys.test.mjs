@@ -142,12 +142,16 @@ test('F123: a move between tiers outdates the rules of other keys only if a tier
     assert.equal(await version(), before + 2);
 });
 
-test('F123: attention warns at 80 % of a quota', async () => {
+test('F123: attention warns the organisation at 80 % of a quota, and the status check still passes', async () => {
     const warnings = async () => (await admin.ok('attention')).attention.filter(({ kind }) => kind === 'quota').map(({ text }) => text);
     await inParallel(51, (n) => admin.ok('guardrail/put', { name: `g${n}`, secrets: 'flag' }));
     assert.deepEqual(await warnings(), []);
     await admin.ok('guardrail/put', { name: 'g52', secrets: 'flag' });
     assert.deepEqual(await warnings(), ['The quota of guardrails is nearly used up: 52 of 64.']);
+    const severityIn = ({ attention }) => attention.find(({ kind }) => kind === 'quota')?.severity;
+    assert.equal(severityIn(await admin.ok('attention')), 'warning');
+    assert.equal(await until('the line in status', async () => severityIn(await cluster.ctl('status'))), 'notice');
+    assert.equal((await cluster.tryCtl('status', '--check')).status, 0);
     await admin.ok('guardrail/delete', { name: 'g52' });
     assert.deepEqual(await warnings(), []);
 });
