@@ -58,23 +58,26 @@ bool core_alert_has_room_for_mail(struct core_machine *m, const struct proto_uui
 
 enum room { NO_ROOM, ROOM, LAST_ROOM, WEBHOOK_ROOM };
 
-static bool takes(const struct core_channel *c, enum room room)
+/* Returns 0 for a channel that is not confirmed. */
+static unsigned sort_of(const struct core_channel *c)
 {
-    return c->confirmed && (room != WEBHOOK_ROOM || c->kind == PROTO_CHANNEL_webhook);
+    if (!c->confirmed)
+        return 0;
+    return c->kind == PROTO_CHANNEL_webhook ? CORE_WEBHOOKS : CORE_CHANNELS_OF_PEOPLE;
 }
 
-static bool has_channel(struct core_machine *m, const struct proto_uuid *org_id,
-                        const struct core_org *org, enum room room)
+static unsigned channels_of(struct core_machine *m, const struct proto_uuid *org_id,
+                            const struct core_org *org)
 {
+    unsigned sorts = 0;
     const struct core_channel *c;
     for (uint32_t i = org->first_channel; i != 0; i = c->next) {
         c = core_get_numbered(m, CORE_TABLE_channel, org_id, i);
         if (!c)
-            return false;
-        if (takes(c, room))
-            return true;
+            break;
+        sorts |= sort_of(c);
     }
-    return false;
+    return sorts;
 }
 
 /* Counts the alert in the one limit that an org has below PROTO_LEVEL_ALERT_SHARES. */
@@ -94,7 +97,7 @@ static bool has_webhook_room(struct core_machine *m, const struct proto_uuid *or
 {
     const bool is_of_budget = a->kind == PROTO_ALERT_budget || a->kind == PROTO_ALERT_forecast;
     return is_of_budget && used / CORE_WEBHOOK_ALERTS_PER_KEY < org->live_keys &&
-           has_channel(m, org_id, org, WEBHOOK_ROOM);
+           (channels_of(m, org_id, org) & CORE_WEBHOOKS) != 0;
 }
 
 static enum room count_in_share(struct core_machine *m, const struct proto_uuid *org_id,
@@ -118,25 +121,21 @@ static enum room count_in_share(struct core_machine *m, const struct proto_uuid 
 }
 
 static void send(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
-                 uint32_t only, enum room room)
+                 uint32_t only, unsigned channels)
 {
     const struct core_channel *c;
     for (uint32_t i = org->first_channel; i != 0; i = c->next) {
         c = core_get_numbered(m, CORE_TABLE_channel, org_id, i);
         if (!c)
             return;
-        if (only != 0 ? i == only : takes(c, room))
+        if (only != 0 ? i == only : (sort_of(c) & channels) != 0)
             core_outbox_add(m, org_id, org, org->alerts, i);
     }
 }
 
-static enum room store(struct core_machine *m, const struct proto_uuid *org_id,
-                       struct core_org *org, const struct core_alert *a)
+static struct core_alert *put(struct core_machine *m, const struct proto_uuid *org_id,
+                              struct core_org *org, const struct core_alert *a)
 {
-    const enum room room =
-        core_has_shares(m) ? count_in_share(m, org_id, org, a) : count_in_org(m, org_id, org, a);
-    if (room == NO_ROOM)
-        return room;
     org->alerts++;
     m->group.alerts++;
     core_touch(m, org);
@@ -146,6 +145,17 @@ static enum room store(struct core_machine *m, const struct proto_uuid *org_id,
     *stored = *a;
     stored->time_us = core_now_us(m);
     stored->keep_until_us = m->at.clock_us + CORE_ALERT_KEEP_US;
+    return stored;
+}
+
+static enum room store(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_alert *a)
+{
+    const enum room room =
+        core_has_shares(m) ? count_in_share(m, org_id, org, a) : count_in_org(m, org_id, org, a);
+    if (room == NO_ROOM)
+        return room;
+    struct core_alert *stored = put(m, org_id, org, a);
     if (room == LAST_ROOM)
         stored->last = true;
     return room;
@@ -173,7 +183,7 @@ bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, s
     const enum room room = store(m, org_id, org, a);
     if (room == NO_ROOM)
         return false;
-    send(m, org_id, org, channel, room);
+    send(m, org_id, org, channel, room == WEBHOOK_ROOM ? CORE_WEBHOOKS : CORE_ALL_CHANNELS);
     const bool has_own_mail = org->refusal_mail && a->kind == PROTO_ALERT_budget && a->refused;
     if (!has_own_mail && room != WEBHOOK_ROOM)
         mail_leads(m, org_id, org, a, 0);
@@ -200,25 +210,32 @@ static void mail_member_and_leads(struct core_machine *m, const struct proto_uui
     mail_leads(m, org_id, org, a, member);
 }
 
-bool core_alert_refusal_is_sent(struct core_machine *m, const struct proto_uuid *org_id,
-                                const struct core_org *org, const struct core_alert *a)
+unsigned core_alert_refusal_channels(struct core_machine *m, const struct proto_uuid *org_id,
+                                     const struct core_org *org, const struct core_alert *a)
 {
-    return core_machine_level(m) >= PROTO_LEVEL_REFUSAL_ALERT && org->refusal_mail && a->refused &&
-           a->percent < CORE_REFUSED_FROM && has_channel(m, org_id, org, ROOM);
+    if (core_machine_level(m) < PROTO_LEVEL_REFUSAL_ALERT || a->percent >= CORE_REFUSED_FROM)
+        return 0;
+    return channels_of(m, org_id, org);
 }
 
 void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a)
 {
+    if (store(m, org_id, org, a) != NO_ROOM)
+        mail_member_and_leads(m, org_id, org, a);
+}
+
+void core_alert_leads(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                      const struct core_alert *a, unsigned channels)
+{
     if (store(m, org_id, org, a) == NO_ROOM)
         return;
     mail_member_and_leads(m, org_id, org, a);
-    if (core_alert_refusal_is_sent(m, org_id, org, a))
-        send(m, org_id, org, 0, ROOM);
+    send(m, org_id, org, 0, channels);
 }
 
 void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
-                       struct core_org *org, const struct core_alert *a)
+                       struct core_org *org, const struct core_alert *a, unsigned channels)
 {
     const uint32_t users = core_people_get(m, org_id)->users, member = mailed_member(m, org_id, a);
     uint32_t admins[CORE_OWNERS_TOLD], n = 0;
@@ -227,14 +244,21 @@ void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
             !core_alert_is_for_lead(m, org_id, a, user))
             admins[n++] = user;
     const bool has_reader = n > 0 || member != 0 || core_alert_led_team(m, org_id, a) != 0;
-    const bool is_sent = core_alert_refusal_is_sent(m, org_id, org, a);
-    if ((!has_reader && !is_sent) || store(m, org_id, org, a) == NO_ROOM)
+    if ((!has_reader && channels == 0) || store(m, org_id, org, a) == NO_ROOM)
         return;
     mail_member_and_leads(m, org_id, org, a);
-    if (is_sent)
-        send(m, org_id, org, 0, ROOM);
+    send(m, org_id, org, 0, channels);
     for (uint32_t i = 0; i < n; i++)
         core_outbox_add_for_owner(m, org_id, org, org->alerts, admins[i]);
+}
+
+void core_alert_webhooks(struct core_machine *m, const struct proto_uuid *org_id,
+                         struct core_org *org, const struct core_alert *a)
+{
+    if (org->alerts == UINT32_MAX)
+        return;
+    (void)put(m, org_id, org, a);
+    send(m, org_id, org, 0, CORE_WEBHOOKS);
 }
 
 void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,

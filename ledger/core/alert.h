@@ -19,6 +19,13 @@ enum { CORE_WEBHOOK_ALERTS_PER_KEY = 3 };
 /* An alert is mailed to at most this many leads: those who joined first. */
 enum { CORE_LEADS_TOLD = 16 };
 
+/* The sorts of channels, as bits of a set. Programs read webhooks, and people read the others. */
+enum {
+    CORE_WEBHOOKS = 1,
+    CORE_CHANNELS_OF_PEOPLE = 2,
+    CORE_ALL_CHANNELS = CORE_WEBHOOKS | CORE_CHANNELS_OF_PEOPLE,
+};
+
 /* NULL: there is none, or it is forgotten. */
 static inline const struct core_alert *core_alert_get(struct core_machine *m,
                                                       const struct proto_uuid *org, uint32_t number)
@@ -31,18 +38,24 @@ static inline const struct core_alert *core_alert_get(struct core_machine *m,
  * False: the alert's share has had all its alerts of this day. */
 bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       const struct core_alert *a, uint32_t channel);
-/* Returns whether the next two functions also send this refusal to a channel. They do so below
+/* Returns the sorts of the org's channels that must hear of this refusal. Channels hear of one below
  * CORE_REFUSED_FROM percent, where a refusal causes no alert about a threshold. */
-bool core_alert_refusal_is_sent(struct core_machine *m, const struct proto_uuid *org_id,
-                                const struct core_org *org, const struct core_alert *a);
+unsigned core_alert_refusal_channels(struct core_machine *m, const struct proto_uuid *org_id,
+                                     const struct core_org *org, const struct core_alert *a);
 /* Writes an alert about a member. It is mailed to the leads of the member's
  * team, and to the member if the org has turned on budget_mails. A raise goes only to the member. */
 void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
-/* Writes a refusal that only an admin can end. It is mailed like core_alert_member, and to the
+/* Writes a refusal that a lead can end. It is mailed like core_alert_member, and sent to `channels`. */
+void core_alert_leads(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                      const struct core_alert *a, unsigned channels);
+/* Writes a refusal that only an admin can end. It goes out like core_alert_leads, and to the
  * CORE_OWNERS_TOLD owners and admins who joined first. Without any reader, nothing is written. */
 void core_alert_admins(struct core_machine *m, const struct proto_uuid *org_id,
-                       struct core_org *org, const struct core_alert *a);
+                       struct core_org *org, const struct core_alert *a, unsigned channels);
+/* Writes an alert only for webhooks. It uses up nothing of its share, so the caller must bound it. */
+void core_alert_webhooks(struct core_machine *m, const struct proto_uuid *org_id,
+                         struct core_org *org, const struct core_alert *a);
 /* Returns whether today has room for an alert that is only mailed, about a budget of this scope. */
 bool core_alert_has_room_for_mail(struct core_machine *m, const struct proto_uuid *org_id,
                                   const struct core_org *org, unsigned scope);

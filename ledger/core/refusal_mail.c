@@ -10,7 +10,14 @@
 #include "ledger/core/people/user.h"
 #include "proto/base/bytes.h"
 
+#include <sys/param.h>
+
 #define DAY_US INT64_C(86400000000)
+/* The counts of alerts that only webhooks get have this number in place of a budget's. */
+#define WEBHOOK_COUNTS UINT32_MAX
+
+/* This flag in a mark's `step` says that people have not heard of the refusal yet. */
+enum { ONLY_WEBHOOKS = 0x80 };
 
 /* ---- the bounds of a day ---- */
 
@@ -34,6 +41,13 @@ static struct bound bound_of(struct core_machine *m, const struct proto_uuid *or
     return bound;
 }
 
+static void add_one(struct core_machine *m, const struct bound *bound)
+{
+    struct core_mail_count *count = core_put(m, &bound->key, sizeof *count);
+    count->keep_until_us = m->at.clock_us + DAY_US;
+    count->n = bound->used + 1;
+}
+
 /* Counts the mail, and sets a->last if it is the last one that fits. Returns false if the mail does
  * not fit, or if x is a trial. */
 static bool count_mail(struct core_machine *m, struct core_command *x, struct core_alert *a)
@@ -50,13 +64,28 @@ static bool count_mail(struct core_machine *m, struct core_command *x, struct co
     if (core_trial_ends(x))
         return false;
     for (unsigned i = 0; i < n; i++) {
-        struct core_mail_count *count = core_put(m, &bounds[i].key, sizeof *count);
-        count->keep_until_us = m->at.clock_us + DAY_US;
-        count->n = bounds[i].used + 1;
-        if (count->n == bounds[i].most)
+        add_one(m, &bounds[i]);
+        if (bounds[i].used + 1 == bounds[i].most)
             a->last = true;
     }
     return true;
+}
+
+/* Counts an alert that only webhooks get. Returns false if it does not fit, or if x is a trial. Only
+ * the first one that does not fit is noted as a drop, so that later refusals need no log entry. */
+static bool count_for_webhooks(struct core_machine *m, struct core_command *x,
+                               const struct core_alert *a)
+{
+    const uint32_t for_keys = CORE_WEBHOOK_ALERTS_PER_KEY * x->org->live_keys;
+    const struct bound bound =
+        bound_of(m, &x->org_id, WEBHOOK_COUNTS, a->scope, MAX(for_keys, CORE_ALERTS_MAX));
+    if (bound.used > bound.most || core_trial_ends(x))
+        return false;
+    add_one(m, &bound);
+    if (bound.used < bound.most)
+        return true;
+    core_share_note_drop(m, &x->org_id, proto_share_of(a->kind, a->scope), CORE_DROP_DAILY_LIMIT);
+    return false;
 }
 
 /* ---- the mails ---- */
@@ -79,11 +108,30 @@ static bool describe(struct core_machine *m, const struct core_command *x,
     return true;
 }
 
-static bool is_mailed(struct core_machine *m, const struct core_key *k, const struct core_alert *a)
+enum heard { BY_NOBODY, BY_WEBHOOKS, BY_ALL };
+
+static enum heard read_mark(struct core_machine *m, const struct core_key *k,
+                            const struct core_alert *a)
 {
     const struct core_mailed_refusal *mark = core_get(m, k);
-    return mark && mark->keep_until_us >= m->at.clock_us && mark->limit == a->limit &&
-           mark->step >= core_mail_step(a);
+    if (!mark || mark->keep_until_us < m->at.clock_us || mark->limit != a->limit)
+        return BY_NOBODY;
+    const enum core_mailed step = mark->step & (ONLY_WEBHOOKS - 1);
+    if (step < core_mail_step(a))
+        return BY_NOBODY;
+    return (mark->step & ONLY_WEBHOOKS) != 0 ? BY_WEBHOOKS : BY_ALL;
+}
+
+static void write_mark(struct core_machine *m, const struct core_key *k, const struct core_alert *a,
+                       enum heard heard)
+{
+    struct core_mailed_refusal *mark = core_put(m, k, sizeof *mark);
+    const int64_t end_us = a->reset_us != 0 ? a->reset_us : INT64_MAX;
+    mark->keep_until_us = core_add_capped(core_on_clock(m, end_us), CORE_COUNTER_KEEP_US);
+    mark->limit = a->limit;
+    mark->step = (uint8_t)core_mail_step(a);
+    if (heard == BY_WEBHOOKS)
+        mark->step |= ONLY_WEBHOOKS;
 }
 
 static void mail_refusal(struct core_machine *m, struct core_command *x,
@@ -94,8 +142,7 @@ static void mail_refusal(struct core_machine *m, struct core_command *x,
     /* Such a refusal ends with the running calls. */
     if (x->r->code == PROTO_BUDGET_IN_FLIGHT)
         return;
-    if (!x->org->refusal_mail || !describe(m, x, match, &a) ||
-        !core_alert_has_room_for_mail(m, &x->org_id, x->org, a.scope))
+    if (!x->org->refusal_mail || !describe(m, x, match, &a))
         return;
     /* Whoever starts a run chooses its budget, and sees the refusal. */
     if (core_run_key_of(m, &x->org_id, match->budget))
@@ -103,21 +150,24 @@ static void mail_refusal(struct core_machine *m, struct core_command *x,
     const bool of_member = a.scope == PROTO_SCOPE_member;
     a.kind = of_member ? PROTO_ALERT_own_budget : PROTO_ALERT_refusal;
     a.refused = true;
-    if (!may_mail(m, x) && !core_alert_refusal_is_sent(m, &x->org_id, x->org, &a))
-        return;
     core_key_org_bytes(&k, CORE_TABLE_mailed_refusal, &x->org_id, &match->ref, sizeof match->ref);
-    if (is_mailed(m, &k, &a) || !count_mail(m, x, &a))
+    const enum heard heard = read_mark(m, &k, &a);
+    unsigned channels = core_alert_refusal_channels(m, &x->org_id, x->org, &a);
+    if (heard == BY_WEBHOOKS)
+        channels &= CORE_CHANNELS_OF_PEOPLE;
+    if (heard == BY_ALL || (!may_mail(m, x) && channels == 0))
         return;
 
-    struct core_mailed_refusal *mark = core_put(m, &k, sizeof *mark);
-    const int64_t end_us = a.reset_us != 0 ? a.reset_us : INT64_MAX;
-    mark->keep_until_us = core_add_capped(core_on_clock(m, end_us), CORE_COUNTER_KEEP_US);
-    mark->limit = a.limit;
-    mark->step = (uint8_t)core_mail_step(&a);
-    if (of_member && core_lead_may_raise(m, &x->org_id, match->budget, a.subject))
-        core_alert_member(m, &x->org_id, x->org, &a);
-    else
-        core_alert_admins(m, &x->org_id, x->org, &a);
+    if (core_alert_has_room_for_mail(m, &x->org_id, x->org, a.scope) && count_mail(m, x, &a)) {
+        write_mark(m, &k, &a, BY_ALL);
+        if (of_member && core_lead_may_raise(m, &x->org_id, match->budget, a.subject))
+            core_alert_leads(m, &x->org_id, x->org, &a, channels);
+        else
+            core_alert_admins(m, &x->org_id, x->org, &a, channels);
+    } else if ((channels & CORE_WEBHOOKS) != 0 && count_for_webhooks(m, x, &a)) {
+        write_mark(m, &k, &a, BY_WEBHOOKS);
+        core_alert_webhooks(m, &x->org_id, x->org, &a);
+    }
 }
 
 /* A `*` budget of models can have several counters in one call. */

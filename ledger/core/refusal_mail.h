@@ -7,7 +7,12 @@
  * record of its own, because a budget that has refused its very first call has no counter.
  *
  * Names are free to make up, and windows can be short, so the mails of a day are bounded. A refusal
- * above a bound leaves no mark. It is mailed on a later day, if the budget still refuses then.
+ * above a bound is mailed on a later day, if the budget still refuses then.
+ *
+ * Programs must not miss a refusal, so a webhook gets it at once even above these bounds. The mark
+ * then says that only webhooks have heard of it. These alerts have a daily bound of their own for
+ * each scope: CORE_WEBHOOK_ALERTS_PER_KEY for each key, and at least CORE_ALERTS_MAX. So refusals,
+ * which cost nothing, cannot use up the room for the alerts about thresholds.
  */
 #ifndef HOLDFAST_LEDGER_CORE_REFUSAL_MAIL_H
 #define HOLDFAST_LEDGER_CORE_REFUSAL_MAIL_H

@@ -233,6 +233,8 @@ struct shadow_streak {
     bool refusing;
     bool is_mark;    /* It is no streak, but the last mailed refusal, which was at `limit`. */
     unsigned mailed; /* of a mark: 1 a large call, 2 any refusal */
+    /* Of a mark: only webhooks have heard of that refusal. */
+    bool people_wait;
 };
 
 struct shadow_mail_count {

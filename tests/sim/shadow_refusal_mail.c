@@ -20,16 +20,33 @@ static bool may_mail(const struct shadow_org *o)
     return o->refusal_mail && users_from_rank(o, 0) > 0;
 }
 
+enum audience { EVERYBODY, WEBHOOKS, PEOPLE };
+
 /* From level 21 on, channels hear of a refusal below 90 percent. */
-static bool is_for_channels(const struct shadow *s, const struct shadow_alert *a)
+static bool hears(const struct shadow *s, const struct shadow_alert *a, uint32_t channel,
+                  enum audience audience)
 {
-    const struct shadow_org *o = &s->org[a->org];
-    if (shadow_level(s) < 21 || a->percent >= 90)
+    const struct shadow_channel *c = &s->org[a->org].channel[channel];
+    if (shadow_level(s) < 21 || a->percent >= 90 || !c->live || !c->confirmed)
         return false;
-    for (uint32_t i = 1; i <= o->channels; i++)
-        if (o->channel[i].live && o->channel[i].confirmed)
+    return audience == EVERYBODY || (audience == WEBHOOKS) == (c->kind == PROTO_CHANNEL_webhook);
+}
+
+static bool is_for_channels(const struct shadow *s, const struct shadow_alert *a,
+                            enum audience audience)
+{
+    for (uint32_t i = 1; i <= s->org[a->org].channels; i++)
+        if (hears(s, a, i, audience))
             return true;
     return false;
+}
+
+/* `a` is the latest alert. */
+static void send_to_channels(struct shadow *s, const struct shadow_alert *a, enum audience audience)
+{
+    for (uint32_t i = 1; i <= s->org[a->org].channels; i++)
+        if (hears(s, a, i, audience))
+            shadow_send(s, s->alerts - 1, i);
 }
 
 static struct shadow_mail_count *count_of(struct shadow *s, unsigned org, uint32_t budget,
@@ -65,18 +82,28 @@ static bool count(struct shadow *s, const struct shadow_alert *a)
     return true;
 }
 
-static void send(struct shadow *s, const struct shadow_alert *a, bool to_admins)
+/* No run reaches the daily bound of these alerts. */
+static void send_to_webhooks(struct shadow *s, const struct shadow_alert *a)
+{
+    if (s->alerts == SHADOW_ALERTS)
+        abort();
+    s->org[a->org].alerts++;
+    s->alert[s->alerts++] = *a;
+    send_to_channels(s, a, WEBHOOKS);
+}
+
+static void send(struct shadow *s, const struct shadow_alert *a, bool to_admins,
+                 enum audience audience)
 {
     const struct shadow_org *o = &s->org[a->org];
     struct shadow_item item = shadow_item_about(a);
     const uint32_t member = o->people.budget_mails ? shadow_budget_person(s, a) : 0;
-    bool has_reader = member || users_from_rank(o, 3) > 0 || is_for_channels(s, a);
+    bool has_reader = member || users_from_rank(o, 3) > 0 || is_for_channels(s, a, audience);
     for (item.owner = 1; item.owner <= o->people.users; item.owner++)
         has_reader |= shadow_lead_gets(o, &item);
     if (!has_reader || !shadow_alert_write(s, a, 0))
         return;
-    if (is_for_channels(s, a))
-        shadow_send(s, s->alerts - 1, 0);
+    send_to_channels(s, a, audience);
     if (!to_admins)
         return;
     unsigned told = 0;
@@ -97,22 +124,32 @@ void shadow_mail_refusal(struct shadow *s, unsigned org, const struct shadow_lin
     const struct shadow_org *o = &s->org[org];
     const struct shadow_budget *b = l->budget;
     struct shadow_alert a;
-    if (!o->refusal_mail || !shadow_alert_of(s, org, l, &a) ||
-        shadow_mails_are_full(s, org, a.scope))
+    if (!o->refusal_mail || !shadow_alert_of(s, org, l, &a) || shadow_is_run_budget(o, b))
         return;
-    if (shadow_is_run_budget(o, b) || (!may_mail(o) && !is_for_channels(s, &a)))
+    if (!may_mail(o) && !is_for_channels(s, &a, EVERYBODY))
         return;
     struct shadow_streak *mark = shadow_mark_of(s, org, l);
     const unsigned step = a.percent < 80 ? 1 : 2;
-    if ((mark->limit == a.limit && mark->mailed >= step) || !count(s, &a))
+    const bool is_known = mark->limit == a.limit && mark->mailed >= step;
+    if (is_known && (!mark->people_wait || (!may_mail(o) && !is_for_channels(s, &a, PEOPLE))))
+        return;
+    const bool fits = !shadow_mails_are_full(s, org, a.scope) && count(s, &a);
+    if (!fits && (is_known || !is_for_channels(s, &a, WEBHOOKS)))
         return;
     s->first_changes |= s->ordinal == 0;
     mark->limit = a.limit;
     mark->mailed = step;
+    mark->people_wait = !fits;
     mark->used_us = shadow_on_clock(s, a.reset_us ? a.reset_us : INT64_MAX);
     a.kind = b->scope == PROTO_SCOPE_member ? PROTO_ALERT_own_budget : PROTO_ALERT_refusal;
     a.refused = true;
-    send(s, &a, b->scope != PROTO_SCOPE_member || !shadow_lead_may_raise(o, b, a.subject));
+    if (!fits) {
+        send_to_webhooks(s, &a);
+        return;
+    }
+    const bool to_admins =
+        b->scope != PROTO_SCOPE_member || !shadow_lead_may_raise(o, b, a.subject);
+    send(s, &a, to_admins, is_known ? PEOPLE : EVERYBODY);
 }
 
 void shadow_mail_raise(struct shadow *s, unsigned org, const struct shadow_line *l, uint32_t by)

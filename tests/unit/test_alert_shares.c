@@ -6,6 +6,7 @@
 #include "ledger/attention/org_lines.h"
 #include "ledger/core/alert.h"
 #include "ledger/core/outbox.h"
+#include "ledger/core/refusal_mail.h"
 
 enum { KEY = 100, HOLDER = 7 };
 
@@ -29,14 +30,20 @@ static void add_budget(struct rig *g, unsigned scope, uint32_t subject, const ch
     assert_int_equal(apply(g, &c), PROTO_OK);
 }
 
+/* Returns the channel's number. */
+static uint32_t add_channel(struct rig *g, uint8_t kind)
+{
+    struct proto_command c = command(g, PROTO_CMD_channel_put);
+    c.body.channel_put = (struct proto_channel_put){
+        .kind = kind, .label = S("ops"), .hint = S("h"), .sealed = S("s")};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    return g->r.body.created.number;
+}
+
 static void add_channels(struct rig *g, unsigned n)
 {
-    for (unsigned i = 0; i < n; i++) {
-        struct proto_command c = command(g, PROTO_CMD_channel_put);
-        c.body.channel_put = (struct proto_channel_put){
-            .kind = PROTO_CHANNEL_webhook, .label = S("ops"), .hint = S("h"), .sealed = S("s")};
-        assert_int_equal(apply(g, &c), PROTO_OK);
-    }
+    for (unsigned i = 0; i < n; i++)
+        (void)add_channel(g, PROTO_CHANNEL_webhook);
 }
 
 /* Makes calls for new customers. Returns the number of new alerts. */
@@ -137,10 +144,7 @@ static void F123_beyond_the_daily_limit_webhooks_get_three_alerts_for_each_key(v
     struct rig *g = *state;
     raise_to(g, PROTO_LEVEL_ALERT_BATCHES);
     add_keys(g, KEYS);
-    struct proto_command slack = command(g, PROTO_CMD_channel_put);
-    slack.body.channel_put = (struct proto_channel_put){
-        .kind = PROTO_CHANNEL_slack, .label = S("ops"), .hint = S("h"), .sealed = S("s")};
-    assert_int_equal(apply(g, &slack), PROTO_OK);
+    add_channel(g, PROTO_CHANNEL_slack);
     assert_int_equal(flood(g, CORE_ALERTS_MAX + 1), CORE_ALERTS_MAX);
 
     add_channels(g, 1);
@@ -148,6 +152,128 @@ static void F123_beyond_the_daily_limit_webhooks_get_three_alerts_for_each_key(v
     assert_int_equal(org(g)->items, CORE_ALERTS_MAX + MORE); /* Slack has got no more. */
     assert_non_null(strstr(warning(g), ": 2 about customer budgets"));
 }
+
+/* ---- refusals ---- */
+
+/* Returns the number of messages that wait for the channel. */
+static uint32_t waiting_for(struct rig *g, uint32_t channel)
+{
+    static struct core_outbox_ref refs[CORE_ITEMS_MAX];
+    const uint32_t all = core_outbox_list(g->m, &g->org, 0, refs, CORE_ITEMS_MAX);
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < all; i++) {
+        const struct core_outbox_item *item =
+            core_get_numbered(g->m, CORE_TABLE_item, &g->org, refs[i].number);
+        if (item->channel == channel)
+            n++;
+    }
+    return n;
+}
+
+/* Turns on the alerts about refusals, and gives each subject of the scope a limit of two dollars. */
+static void add_ceiling(struct rig *g, unsigned scope)
+{
+    struct proto_command c = command(g, PROTO_CMD_org_set);
+    c.body.org_set.refusal_mail = true;
+    c.body.org_set.given = 1u << offsetof(struct proto_org_set_nth, refusal_mail);
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    c = budget_command(g, scope, 0, "*", PROTO_WINDOW_absolute, USD(2), PROTO_MODE_hard_block);
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
+static void refuse(struct rig *g, uint32_t secret_n, const char *customer)
+{
+    struct proto_command c = reserve_command(g, secret_n, USD(3));
+    c.body.reserve.customer = S(customer);
+    assert_int_equal(apply(g, &c), PROTO_REQUEST_EXCEEDS_BUDGET);
+}
+
+/* Each of the keys that add_keys has made gets a refusal. */
+static void refuse_keys(struct rig *g, unsigned first, unsigned n)
+{
+    for (unsigned i = first; i < first + n; i++)
+        refuse(g, 1000 + i, "");
+}
+
+static void refuse_names(struct rig *g, unsigned n)
+{
+    for (unsigned i = 0; i < n; i++) {
+        char name[32];
+        (void)snprintf(name, sizeof name, "refused %u", i);
+        refuse(g, KEY, name);
+    }
+}
+
+static void F123_a_webhook_hears_once_of_each_key_that_is_refused(void **state)
+{
+    enum { KEYS = CORE_ALERTS_MAX + 100 };
+    struct rig *g = *state;
+    raise_to(g, PROTO_LEVEL_REFUSAL_ALERT);
+    const uint32_t first = org(g)->live_keys;
+    add_keys(g, first + KEYS);
+    add_ceiling(g, PROTO_SCOPE_key);
+    const uint32_t slack = add_channel(g, PROTO_CHANNEL_slack);
+    const uint32_t webhook = add_channel(g, PROTO_CHANNEL_webhook);
+    for (unsigned round = 0; round < 2; round++) {
+        refuse_keys(g, first, KEYS);
+        assert_int_equal(waiting_for(g, webhook), KEYS);
+        assert_int_equal(waiting_for(g, slack), CORE_REFUSAL_MAILS_OF_PROGRAMS);
+    }
+
+    /* People hear of further refusals on the next day. The webhook does not get these twice. */
+    tick(g, DAY);
+    refuse_keys(g, first, KEYS);
+    assert_int_equal(waiting_for(g, webhook), KEYS);
+    assert_int_equal(waiting_for(g, slack), 2 * CORE_REFUSAL_MAILS_OF_PROGRAMS);
+    assert_string_equal(warning(g), "");
+}
+
+static void F123_a_webhook_hears_of_refusals_after_a_flood_of_other_alerts(void **state)
+{
+    struct rig *g = *state;
+    raise_to(g, PROTO_LEVEL_REFUSAL_ALERT);
+    assert_int_equal(flood(g, CORE_ALERTS_MAX), CORE_ALERTS_MAX);
+    add_ceiling(g, PROTO_SCOPE_customer);
+    const uint32_t slack = add_channel(g, PROTO_CHANNEL_slack);
+    refuse_names(g, 3);
+    assert_int_equal(org(g)->alerts, CORE_ALERTS_MAX);
+
+    const uint32_t webhook = add_channel(g, PROTO_CHANNEL_webhook);
+    refuse_names(g, 3);
+    assert_int_equal(waiting_for(g, webhook), 3);
+    assert_int_equal(waiting_for(g, slack), 0);
+}
+
+static void F123_refusals_of_invented_names_are_bounded_and_leave_room_for_thresholds(void **state)
+{
+    enum { MOST = CORE_REFUSAL_MAILS_OF_BUDGET + CORE_ALERTS_MAX };
+    struct rig *g = *state;
+    raise_to(g, PROTO_LEVEL_REFUSAL_ALERT);
+    add_ceiling(g, PROTO_SCOPE_customer);
+    const uint32_t webhook = add_channel(g, PROTO_CHANNEL_webhook);
+    refuse_names(g, MOST);
+    assert_int_equal(waiting_for(g, webhook), MOST);
+    assert_string_equal(warning(g), "");
+    refuse_names(g, MOST + 5);
+    assert_int_equal(waiting_for(g, webhook), MOST);
+    assert_non_null(strstr(warning(g), ": 1 about customer budgets"));
+    assert_int_equal(flood(g, 1), 1);
+
+    tick(g, DAY);
+    refuse_names(g, MOST + 5);
+    assert_int_equal(waiting_for(g, webhook), MOST + 1 + 5);
+}
+
+static void F123_below_the_level_a_webhook_hears_of_no_refusal(void **state)
+{
+    struct rig *g = *state;
+    add_ceiling(g, PROTO_SCOPE_customer);
+    add_channels(g, 1);
+    refuse_names(g, 2 * CORE_REFUSAL_MAILS_OF_BUDGET);
+    assert_int_equal(org(g)->alerts, 0);
+}
+
+/* ---- drops ---- */
 
 static void F117_the_warning_about_drops_ends_a_day_after_the_last_one(void **state)
 {
@@ -219,6 +345,10 @@ int main(void)
         TEST(F117_below_the_level_all_alerts_share_one_limit),
         TEST(F117_customers_leave_the_daily_limits_of_other_alerts_alone),
         TEST(F123_beyond_the_daily_limit_webhooks_get_three_alerts_for_each_key),
+        TEST(F123_a_webhook_hears_once_of_each_key_that_is_refused),
+        TEST(F123_a_webhook_hears_of_refusals_after_a_flood_of_other_alerts),
+        TEST(F123_refusals_of_invented_names_are_bounded_and_leave_room_for_thresholds),
+        TEST(F123_below_the_level_a_webhook_hears_of_no_refusal),
         TEST(F117_the_warning_about_drops_ends_a_day_after_the_last_one),
         TEST(F117_an_outbox_that_customers_have_filled_takes_other_alerts),
         TEST(F117_a_share_gets_only_its_reserve_in_an_outbox_that_was_full_before),
