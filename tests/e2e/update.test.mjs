@@ -124,8 +124,9 @@ test('F85_a_name_identifies_a_record', async (t) => {
         const { team } = await ok('team create lab');
         for (const [name, first, second] of [['di', '--role viewer', '--team lab'], ['ed', '--team lab', '--role viewer']]) {
             await ok(`member invite ${name}@example.com --mail no ${first}`);
-            const { link } = await ok(`member invite ${name}@example.com --mail no ${second} --update`);
-            await stranger(cluster.made.web).ok('invite/accept', { token: secretOf(link) });
+            const answer = await ok(`member invite ${name}@example.com --mail no ${second} --update`);
+            assert.deepEqual([answer.role, answer.team], ['viewer', team]);
+            await stranger(cluster.made.web).ok('invite/accept', { token: secretOf(answer.link) });
         }
         assert.deepEqual((await ok('member list')).members.map((row) => [row.role, row.team]), [['viewer', team], ['viewer', team]]);
     });

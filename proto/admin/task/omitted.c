@@ -8,6 +8,18 @@ static bool is_given(const struct admin_task *t, const char *field)
     return yyjson_mut_obj_get(t->reader.object, field) != NULL;
 }
 
+/* An answer repeats the fields of its request, so the request gets the terms that were kept. */
+static void add_terms_to_request(struct admin_task *t, const struct proto_invite_make *make)
+{
+    yyjson_mut_doc *doc = t->reader.doc;
+    if (make->team != 0 && !is_given(t, "team"))
+        admin_put(doc, t->reader.object, "team", yyjson_mut_uint(doc, make->team));
+    if (make->lead)
+        admin_put(doc, t->reader.object, "lead", yyjson_mut_true(doc));
+    if (make->finance)
+        admin_put(doc, t->reader.object, "finance", yyjson_mut_true(doc));
+}
+
 /* The lead of one team does not become the lead of another. */
 static bool see_invitation(struct admin_task *t, const union admin_row *row)
 {
@@ -23,6 +35,7 @@ static bool see_invitation(struct admin_task *t, const union admin_row *row)
         make->lead = old->lead && make->team == old->team;
     if (!is_given(t, "finance"))
         make->finance = old->finance;
+    add_terms_to_request(t, make);
     return false;
 }
 
