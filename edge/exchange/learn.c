@@ -6,6 +6,7 @@
 #include "edge/base/novelty.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/money/learn.h"
+#include "edge/money/limit.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
 #include "edge/translate/roles.h"
@@ -163,7 +164,12 @@ static void learn_amends(struct edge_exchange *x, const struct edge_try *t)
     }
     if (r->mode == RELAY_ERROR || r->status == 0 || r->meter.failed || t->call->unbounded != NULL)
         return;
-    edge_habits_served(&edge_try_lock_profile(t)->habits, &x->plan.amends, t->now_ms);
+    const struct edge_amends *amends = &x->plan.amends;
+    struct edge_habits *habits = &edge_try_lock_profile(t)->habits;
+    edge_habits_served(habits, amends, t->now_ms);
+    /* One client's prompt must not push the bounds of others below the minimum. */
+    if (amends->lower_bound >= EDGE_MINIMUM_OUTPUT && !amends->no_bound)
+        edge_habits_lowered(habits, t->call->body_len, amends->lower_bound, t->now_ms);
     edge_profiles_unlock(t->profiles);
 }
 
