@@ -61,7 +61,7 @@ _Noreturn static void exit_with_result(int results)
     while (TEMP_FAILURE_RETRY(read(results, &byte, 1)) == 1) {
         if (byte == HAND_OVER_DONE)
             _exit(EXIT_SUCCESS);
-        if (byte != HAND_OVER_BEGUN)
+        if (byte != HAND_OVER_BEGUN && byte != HAND_OVER_RETIRING)
             _exit(byte);
     }
     base_log(BASE_LOG_ERROR, "reload_failed",
@@ -229,6 +229,8 @@ void handover_finish(struct handover_successor *s)
 {
     struct handover_message answer;
     const bool sent = handover_send(s->channel, HANDOVER_RETIRE, "", -1);
+    if (sent)
+        tell_supervisor(s, HAND_OVER_RETIRING);
     base_log(BASE_LOG_INFO, "took_over", BASE_I("old_pid", s->incumbent), NULL);
     if (sent) /* This process serves, whether or not the answer comes. */
         (void)handover_receive(s->channel, &answer);

@@ -16,9 +16,9 @@
  *
  * The new process detaches itself from the command, and announces itself to systemd with MAINPID=.
  * If HOLDFAST_RELOAD_FD names a descriptor, the command itself becomes the new edge instead. It
- * writes HAND_OVER_BEGUN there before it accepts calls, and HAND_OVER_DONE after PID has retired.
- * If it dies between the two, PID may or may not serve, so the supervisor must stop PID and start
- * another edge.
+ * writes HAND_OVER_BEGUN there before it accepts calls, HAND_OVER_RETIRING once it has told PID to
+ * retire, and HAND_OVER_DONE after PID has retired. If it dies between the first two, PID may or may
+ * not serve, so the supervisor must stop PID and start another edge.
  *
  * A retired process finishes its calls for HAND_OVER_RETIRE_MS, or for drain_timeout_ms if that is
  * longer. SIGTERM shortens this to drain_timeout_ms. The process ignores a further SIGTERM, because
@@ -32,6 +32,7 @@
 
 enum {
     HAND_OVER_BEGUN = 'b',
+    HAND_OVER_RETIRING = 'r',
     HAND_OVER_DONE = 'd',
     HAND_OVER_OLD_MAX = 4, /* While so many old processes run, a hand-over fails. */
     HAND_OVER_RETIRE_MS = 15 * 60 * 1000,

@@ -35,7 +35,7 @@ pid_t keeper_edges_start_successor(struct keeper_edges *e, struct child child, p
     }
     e->successor = pid;
     e->channel = ends[0];
-    e->has_begun = false;
+    e->progress = 0;
     return pid;
 }
 
@@ -52,11 +52,13 @@ enum keeper_outcome keeper_edges_outcome(struct keeper_edges *e, int status)
     while (read(e->channel, &byte, 1) == 1) {
         if (byte == HAND_OVER_DONE)
             return end_with(e, KEEPER_REPLACED);
-        e->has_begun = true;
+        e->progress = byte;
     }
     if (status < 0)
         return KEEPER_PENDING;
-    if (e->has_begun)
+    if (e->progress == HAND_OVER_RETIRING)
+        return end_with(e, KEEPER_REPLACED);
+    if (e->progress != 0)
         return end_with(e, KEEPER_IN_DOUBT);
     if (status == EXIT_SUCCESS)
         return end_with(e, KEEPER_CHECKED);

@@ -13,7 +13,7 @@ struct keeper_edges {
     bool is_reload_due;
     pid_t successor; /* 0: none */
     int channel;     /* The successor reports its progress here. */
-    bool has_begun;
+    char progress;   /* The last byte of those reports, or 0. */
     /* An edge that is started after a crash does not know the earlier old processes, so there can
      * be more than an edge allows. At HAND_OVER_OLD_MAX more, no successor is started. */
     pid_t old[2 * HAND_OVER_OLD_MAX];
