@@ -322,6 +322,12 @@ static void on_retire(void *arg)
     edge_reload_catch_up(&edge->reload);
 }
 
+static void on_reloaded(void *arg)
+{
+    struct edge *edge = arg;
+    edge_reload_catch_up(&edge->reload);
+}
+
 static struct edge_generation *newest_generation(void *arg)
 {
     struct edge *edge = arg;
@@ -338,6 +344,7 @@ static int offer_hand_over(struct edge *edge)
     in->reloads = &edge->reload.counts;
     in->newest = newest_generation;
     in->on_retire = on_retire;
+    in->on_reloaded = on_reloaded;
     in->on_ended = recover_journals;
     in->arg = edge;
     if (edge->successor != NULL) {

@@ -226,7 +226,8 @@ static bool wait_to_be_asked(struct edge_reload *r)
 static void catch_up(struct edge_reload *r)
 {
     char error[BASE_CONF_ERROR];
-    (void)read_and_publish(r, error);
+    if (read_and_publish(r, error) == 0)
+        base_log(BASE_LOG_INFO, "caught_up", NULL);
     r->must_catch_up = false;
 }
 

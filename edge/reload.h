@@ -77,8 +77,8 @@ struct edge_generation *edge_reload_newest(struct edge_reload *r);
 /* From now on, edge_reload_ask has no effect. Call it, from any thread, before the workers are
  * drained. */
 void edge_reload_drain(struct edge_reload *r);
-/* After a hand-over: takes the providers and routes from the files that the successor has read, and
- * waits briefly for that. It logs nothing, because this program may be too old for those files. */
+/* After a hand-over: takes the providers and routes from the files that a successor has read, and
+ * waits briefly for that. It logs no failure, because this program may be too old for those files. */
 void edge_reload_catch_up(struct edge_reload *r);
 /* Prevents any further generation from taking effect. Call it, from any thread, before the first
  * worker closes. */

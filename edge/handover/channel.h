@@ -14,7 +14,7 @@
  *
  * Before RETIRE, the successor may send FAILED or die, and the incumbent serves on. After RETIRE,
  * the connection stays open until the old process ends, which tells the successor to look for its
- * journal.
+ * journal. Whichever process serves sends RELOADED there at each later reload.
  *
  * The socket has the abstract name "holdfast-edge/PID_NAMESPACE/PID". So it leaves no file behind,
  * and edges that share a state_dir or a port never meet. Both sides check the other's user.
@@ -42,6 +42,7 @@ enum handover_kind {
     HANDOVER_FAILED = 'f',    /* The text is the cause. */
     HANDOVER_RETIRE = 'r',
     HANDOVER_RETIRED = 'd',
+    HANDOVER_RELOADED = 'e', /* The files may have other providers. There is no answer. */
 };
 
 enum { HANDOVER_TEXT_MAX = PATH_MAX + 128, HANDOVER_ANSWER_S = 10 };

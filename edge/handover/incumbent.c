@@ -26,6 +26,12 @@ enum {
 
 /* ---- a successor ---- */
 
+static void tell_old_of_reload(const struct handover_incumbent *in)
+{
+    for (unsigned i = 0; i < in->n_old; i++)
+        (void)handover_send(in->old[i].fd, HANDOVER_RELOADED, "", -1);
+}
+
 static void drop_successor(struct handover_incumbent *in)
 {
     (void)close(in->successor);
@@ -126,6 +132,7 @@ static void on_asked(struct handover_incumbent *in, const char *identity)
     } else if (in->is_stopping) {
         refuse(in, "the running edge is stopping");
     } else if (sighup_is_enough(in, identity, fresh)) {
+        tell_old_of_reload(in);
         dismiss(in, HANDOVER_UNCHANGED);
     } else if (in->n_old == HAND_OVER_OLD_MAX) {
         (void)snprintf(
@@ -145,6 +152,7 @@ static void retire(struct handover_incumbent *in)
 {
     const uint64_t until_ms = base_mono_ms() + CLOSE_MS;
     in->has_retired = true;
+    tell_old_of_reload(in);
     in->on_retire(in->arg);
     while (http_listeners_count() > 0 && base_mono_ms() < until_ms)
         (void)usleep(LOOK_US);
@@ -215,6 +223,24 @@ static bool take_event(struct handover_incumbent *in)
     return !in->has_retired;
 }
 
+/* The same after the retirement. */
+static bool take_reload(struct handover_incumbent *in)
+{
+    enum { WAKE, TALK, COUNT };
+    struct pollfd fds[COUNT] = {[WAKE] = {.fd = in->wake, .events = POLLIN},
+                                [TALK] = {.fd = in->successor, .events = POLLIN}};
+    struct handover_message m;
+    if (poll(fds, COUNT, -1) < 0)
+        return errno == EINTR;
+    if (fds[WAKE].revents != 0 || !handover_receive(in->successor, &m))
+        return false;
+    if (m.fd >= 0)
+        (void)close(m.fd);
+    if (m.kind == HANDOVER_RELOADED)
+        in->on_reloaded(in->arg);
+    return true;
+}
+
 static void *run(void *arg)
 {
     struct handover_incumbent *in = arg;
@@ -222,6 +248,8 @@ static void *run(void *arg)
         continue;
     if (in->listener >= 0)
         (void)close(in->listener);
+    while (in->has_retired && take_reload(in))
+        continue;
     return NULL;
 }
 

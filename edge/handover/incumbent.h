@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The serving edge's side of a hand-over (channel.h). A thread answers one successor at a time, and
- * watches the old processes that still finish their calls. All callbacks run on that thread.
+ * watches the old processes that still finish their calls. Once this process is an old one itself,
+ * the thread waits for news of reloads. All callbacks run on that thread.
  */
 #ifndef HOLDFAST_EDGE_HANDOVER_INCUMBENT_H
 #define HOLDFAST_EDGE_HANDOVER_INCUMBENT_H
@@ -28,6 +29,8 @@ struct handover_incumbent {
     struct edge_generation *(*newest)(void *arg);
     /* Closes all listeners soon, and lets the calls finish. It is called at most once. */
     void (*on_retire)(void *arg);
+    /* This process has retired, and the serving one has been reloaded since. */
+    void (*on_reloaded)(void *arg);
     /* Another process has ended, and may have left a journal. `state_dir` is "" if unknown. */
     void (*on_ended)(void *arg, const char *state_dir);
     void *arg;

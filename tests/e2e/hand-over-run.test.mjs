@@ -105,6 +105,29 @@ test('F113 holdfastctl run', async (t) => {
         await ended(old);
     });
 
+    await t.test('F124 an old process sends no new call to a provider that a later reload has replaced', async (t) => {
+        const next = new GatedProvider(), nextUrl = await next.listen(t), agent = new Agent({ keepAlive: true });
+        t.after(() => agent.destroy());
+        const call = (more, onData) => post(m.stands.url, m.key, chat('gpt-4o-mini', more), { agent, onData });
+        const begun = Promise.withResolvers(), running = call({ stream: true }, begun.resolve);
+        await begun.promise;
+        const old = await handOver(), before = readFileSync(m.file('edge.conf'), 'utf8');
+        const caughtUp = new RegExp(`"pid":${old},"event":"caught_up"`);
+        async function reloadFile(text, pattern) {
+            replace(m.file('edge.conf'), text);
+            keeper.lines.length = 0;
+            keeper.signal('SIGHUP');
+            await Promise.all([keeper.waitLine(pattern), keeper.waitLine(/"reloaded","providers"/)]);
+        }
+        await keeper.waitLine(caughtUp);
+        await reloadFile(before.replace(providerUrl, nextUrl), caughtUp);
+        provider.finish();
+        await running;
+        assert.deepEqual([(await call()).headers.connection, next.billed], ['close', 1]);
+        await ended(old);
+        await reloadFile(before, /"reloaded"/);
+    });
+
     await t.test('the new process has the sandbox, and status --check passes throughout', async () => {
         assert.equal((await status('--check', '--wait', '30')).status, 0);
         const running = await stream();
@@ -152,6 +175,8 @@ test('F113 holdfastctl run', async (t) => {
         await m.serves();
         await assertEndsWhole(running);
         await ended(old);
+        assert.doesNotMatch(keeper.lines.join('\n'), /"draining"/, 'the old process keeps its 15 minutes');
+        assert.match(keeper.lines.join('\n'), /next start in 0\.25 s/);
     });
 
     await t.test('status --check fails while the only edge drains', async () => {

@@ -114,6 +114,12 @@ static void on_retire(void *retirements)
     ++*(unsigned *)retirements;
 }
 
+static void on_reloaded(void *arg)
+{
+    const unsigned *retirements = arg;
+    FUZZ_HOLDS(*retirements == 1);
+}
+
 static void on_ended(void *arg, const char *state_dir)
 {
 }
@@ -140,6 +146,7 @@ static void tell_incumbent(struct fuzz_source lines)
                                     .reloads = &reloads,
                                     .newest = newest,
                                     .on_retire = on_retire,
+                                    .on_reloaded = on_reloaded,
                                     .on_ended = on_ended,
                                     .arg = &retirements};
     FUZZ_HOLDS(handover_incumbent_start(&in) == 0);
