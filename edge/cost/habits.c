@@ -21,18 +21,6 @@ void edge_habits_served(struct edge_habits *h, const struct edge_amends *amends,
         h->no_report_until_ms = now_ms + EDGE_HABITS_MS;
 }
 
-void edge_habits_lowered(struct edge_habits *h, size_t body_len, int64_t tokens, uint64_t now_ms)
-{
-    h->lowered = (struct edge_lowered_bound){body_len, tokens, now_ms + EDGE_HABITS_MS};
-}
-
-int64_t edge_habits_lowered_bound(const struct edge_habits *h, size_t body_len, uint64_t now_ms)
-{
-    if (now_ms >= h->lowered.until_ms || body_len < h->lowered.body_len)
-        return 0;
-    return h->lowered.tokens;
-}
-
 static bool has_overrun(const struct edge_habits *h, uint64_t caller)
 {
     for (unsigned i = 0; i < EDGE_HABITS_CALLERS; i++)

@@ -14,27 +14,17 @@
 
 enum {
     /* After this many milliseconds, the edge forgets that a model has exceeded its output limit.
-     * A refusal of the request field stream_options, or of an output limit, is remembered for the
-     * same time. */
+     * A refusal of the request field stream_options is remembered for the same time. */
     EDGE_HABITS_MS = 3600000,
     /* This is the capacity of `callers`, which lists the API keys that recently got an answer
      * longer than its output limit. */
     EDGE_HABITS_CALLERS = 16,
 };
 
-/* The provider has refused the edge's output limit for a request of `body_len` bytes, and has
- * accepted `tokens`. The cause may be the context window, so this says nothing of shorter requests. */
-struct edge_lowered_bound {
-    size_t body_len;
-    int64_t tokens;
-    uint64_t until_ms;
-};
-
 /* The habits start as all zeros, which means that nothing is known. */
 struct edge_habits {
     struct edge_amends amends;
     uint64_t no_report_until_ms;
-    struct edge_lowered_bound lowered;
     /* `excess` is the largest number of tokens by which a recent answer has exceeded its output
      * limit. */
     int64_t excess;
@@ -48,11 +38,6 @@ struct edge_amends edge_habits_amends(const struct edge_habits *h, uint64_t now_
 /* Records that the provider refused a request, and then accepted it after the edge had made the
  * changes in `amends`. */
 void edge_habits_served(struct edge_habits *h, const struct edge_amends *amends, uint64_t now_ms);
-
-/* Records that the provider has accepted a request only with the lower output limit `tokens`. */
-void edge_habits_lowered(struct edge_habits *h, size_t body_len, int64_t tokens, uint64_t now_ms);
-/* Returns that limit if a request of this size needs it too, and otherwise 0. */
-int64_t edge_habits_lowered_bound(const struct edge_habits *h, size_t body_len, uint64_t now_ms);
 
 /* Records that an answer exceeded its output limit by `excess` tokens. `caller` identifies the API
  * key, and must not be 0. */

@@ -182,7 +182,6 @@ void edge_profile_table_import(struct edge_profile_table *t, const struct edge_p
         /* No file has the fields that a provider refuses. */
         e->row.profile.habits.amends = habits.amends;
         e->row.profile.habits.no_report_until_ms = habits.no_report_until_ms;
-        e->row.profile.habits.lowered = habits.lowered;
         e->version++;
     }
     pthread_mutex_unlock(&t->lock);

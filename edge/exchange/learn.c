@@ -5,8 +5,8 @@
 
 #include "edge/base/novelty.h"
 #include "edge/exchange/exchange_state.h"
+#include "edge/exchange/failover/bound_memory.h"
 #include "edge/money/learn.h"
-#include "edge/money/limit.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
 #include "edge/translate/roles.h"
@@ -87,6 +87,7 @@ struct edge_amends exchange_amends(const struct edge_exchange *x)
     struct edge_amends amends =
         edge_habits_amends(&exchange_profile(x)->habits, uv_now(x->ctx->loop));
     amends.refused = recall_betas(x);
+    amends.lower_bound = exchange_recall_bound(x);
     exchange_recall_repairs(x, &amends);
     amends.repairs.history |= edge_roles_needed(&x->request.call, x->request.route);
     if (x->request.call.parts.outside && needs_response_for_url(&x->request))
@@ -164,12 +165,8 @@ static void learn_amends(struct edge_exchange *x, const struct edge_try *t)
     }
     if (r->mode == RELAY_ERROR || r->status == 0 || r->meter.failed || t->call->unbounded != NULL)
         return;
-    const struct edge_amends *amends = &x->plan.amends;
-    struct edge_habits *habits = &edge_try_lock_profile(t)->habits;
-    edge_habits_served(habits, amends, t->now_ms);
-    /* One client's prompt must not push the bounds of others below the minimum. */
-    if (amends->lower_bound >= EDGE_MINIMUM_OUTPUT && !amends->no_bound)
-        edge_habits_lowered(habits, t->call->body_len, amends->lower_bound, t->now_ms);
+    exchange_remember_bound(x);
+    edge_habits_served(&edge_try_lock_profile(t)->habits, &x->plan.amends, t->now_ms);
     edge_profiles_unlock(t->profiles);
 }
 

@@ -89,17 +89,6 @@ static int64_t full_output(const struct edge_try *t, int64_t usual, uint32_t mod
     return is_edges ? longest : MIN(usual, longest);
 }
 
-/* If a price tells no limits, the longest answer is a guess, which many small servers refuse. */
-static int64_t within_accepted(const struct edge_try *t, const struct edge_price *price,
-                               int64_t tokens)
-{
-    if (price->max_output > 0 || price->max_input > 0)
-        return tokens;
-    const int64_t accepted =
-        edge_habits_lowered_bound(&edge_try_profile(t)->habits, t->call->body_len, t->now_ms);
-    return accepted > 0 ? MIN(tokens, accepted) : tokens;
-}
-
 static void begin_optional(const struct edge_try *t, struct edge_bound *b,
                            const struct edge_price *price)
 {
@@ -108,7 +97,7 @@ static void begin_optional(const struct edge_try *t, struct edge_bound *b,
                                  .tokens = b->max_output};
     if (t->call->max_output == 0) {
         part.share = t->strict_ceiling ? PROTO_SHARE_SMALL : PROTO_SHARE_OPTIONAL;
-        part.tokens = within_accepted(t, price, highest_bound(t, price));
+        part.tokens = highest_bound(t, price);
     }
     if (part.tokens > part.minimum)
         b->optional = part;

@@ -74,6 +74,14 @@ void edge_repair_memory_add(uint64_t tag, unsigned bits, uint64_t now_ms)
     pthread_mutex_unlock(&lock);
 }
 
+void edge_repair_memory_put(uint64_t tag, unsigned number, uint64_t now_ms)
+{
+    pthread_mutex_lock(&lock);
+    *find(tag) = (struct entry){tag, now_ms + EDGE_HABITS_MS, number};
+    newest_until_ms = now_ms + EDGE_HABITS_MS;
+    pthread_mutex_unlock(&lock);
+}
+
 void edge_repair_memory_keep(uint64_t tag)
 {
     pthread_mutex_lock(&lock);

@@ -22,6 +22,8 @@ bool edge_repair_memory_is_empty(uint64_t now_ms);
 /* Returns the tag's bits, or 0. */
 unsigned edge_repair_memory_get(uint64_t tag, uint64_t now_ms);
 void edge_repair_memory_add(uint64_t tag, unsigned bits, uint64_t now_ms);
+/* Replaces the tag's bits by a number. */
+void edge_repair_memory_put(uint64_t tag, unsigned number, uint64_t now_ms);
 /* Gives the tag the bit 1 for as long as the process runs. edge_repair_memory_is_empty ignores it. */
 void edge_repair_memory_keep(uint64_t tag);
 
