@@ -447,8 +447,10 @@ static void *wait_for_signals(void *arg)
             recall_save(edge->config->ledger.recall);
             edge_profile_file_refresh(edge->profiles);
         }
-        if (number == SIGHUP)
+        if (number == SIGHUP) {
             edge_reload_ask(&edge->reload);
+            handover_incumbent_note_reload(&edge->incumbent);
+        }
         if (number < 0 && edge_expiry_look(&expiry, &edge->reload.certificates, edge->config) &&
             edge->courier != NULL)
             courier_set_expiry(edge->courier, &expiry.found);

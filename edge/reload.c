@@ -207,6 +207,11 @@ int edge_reload_first(struct edge_reload *r, unsigned workers)
 
 /* ---- the thread ---- */
 
+static bool must_catch_up(const struct edge_reload *r)
+{
+    return r->catch_ups_done != r->catch_ups_asked;
+}
+
 /* Returns false after a second without SIGHUP, after a poll of the ledger, or at shutdown. */
 static bool wait_to_be_asked(struct edge_reload *r)
 {
@@ -214,7 +219,7 @@ static bool wait_to_be_asked(struct edge_reload *r)
     (void)clock_gettime(CLOCK_MONOTONIC, &until);
     until.tv_sec++;
     pthread_mutex_lock(&r->mutex);
-    if (!r->asked && !r->polled && !r->must_catch_up && !r->stopped)
+    if (!r->asked && !r->polled && !must_catch_up(r) && !r->stopped)
         (void)pthread_cond_clockwait(&r->wake, &r->mutex, CLOCK_MONOTONIC, &until);
     const bool asked = r->asked && !r->draining;
     r->asked = false;
@@ -226,9 +231,10 @@ static bool wait_to_be_asked(struct edge_reload *r)
 static void catch_up(struct edge_reload *r)
 {
     char error[BASE_CONF_ERROR];
+    const unsigned asked = r->catch_ups_asked;
     if (read_and_publish(r, error) == 0)
         base_log(BASE_LOG_INFO, "caught_up", NULL);
-    r->must_catch_up = false;
+    r->catch_ups_done = asked;
 }
 
 static void *run(void *arg)
@@ -237,7 +243,7 @@ static void *run(void *arg)
     while (!r->stopped) {
         if (wait_to_be_asked(r))
             reload(r);
-        else if (r->must_catch_up)
+        else if (must_catch_up(r))
             catch_up(r);
         else if (!r->draining)
             edge_tokens_renew(r->config->tokens, r->generation->config->tokens);
@@ -284,10 +290,10 @@ void edge_reload_drain(struct edge_reload *r)
 void edge_reload_catch_up(struct edge_reload *r)
 {
     pthread_mutex_lock(&r->mutex);
-    r->must_catch_up = true;
+    r->catch_ups_asked++;
     pthread_cond_signal(&r->wake);
     pthread_mutex_unlock(&r->mutex);
-    for (unsigned ms = 0; ms < CATCH_UP_MS && r->must_catch_up && !r->stopped;
+    for (unsigned ms = 0; ms < CATCH_UP_MS && must_catch_up(r) && !r->stopped;
          ms += CATCH_UP_LOOK_MS)
         (void)usleep(CATCH_UP_LOOK_MS * 1000);
 }

@@ -59,7 +59,8 @@ struct edge_reload {
     pthread_mutex_t mutex;
     pthread_cond_t wake;
     _Atomic bool asked, polled, draining, stopped;
-    _Atomic bool must_catch_up; /* The thread has yet to do the work of edge_reload_catch_up. */
+    /* The calls of edge_reload_catch_up, and those whose work the thread has done. */
+    _Atomic unsigned catch_ups_asked, catch_ups_done;
 };
 
 void edge_reload_init(struct edge_reload *r);

@@ -132,7 +132,6 @@ static void on_asked(struct handover_incumbent *in, const char *identity)
     } else if (in->is_stopping) {
         refuse(in, "the running edge is stopping");
     } else if (sighup_is_enough(in, identity, fresh)) {
-        tell_old_of_reload(in);
         dismiss(in, HANDOVER_UNCHANGED);
     } else if (in->n_old == HAND_OVER_OLD_MAX) {
         (void)snprintf(
@@ -201,9 +200,10 @@ static void forget_old(struct handover_incumbent *in, unsigned i)
 /* Returns false when the thread must end. */
 static bool take_event(struct handover_incumbent *in)
 {
-    enum { WAKE, TALK, FIRST_OLD };
+    enum { WAKE, RELOADED, TALK, FIRST_OLD };
     struct pollfd fds[FIRST_OLD + HAND_OVER_OLD_MAX] = {
         [WAKE] = {.fd = in->wake, .events = POLLIN},
+        [RELOADED] = {.fd = in->reloaded, .events = POLLIN},
         [TALK] = {.fd = in->successor, .events = POLLIN}};
     if (in->successor < 0)
         fds[TALK].fd = in->listener;
@@ -216,6 +216,9 @@ static bool take_event(struct handover_incumbent *in)
     for (unsigned i = in->n_old; i-- > 0;)
         if (fds[FIRST_OLD + i].revents != 0)
             forget_old(in, i);
+    eventfd_t count;
+    if (fds[RELOADED].revents != 0 && eventfd_read(in->reloaded, &count) == 0)
+        tell_old_of_reload(in);
     if (fds[TALK].revents != 0 && in->successor >= 0)
         hear_successor(in);
     else if (fds[TALK].revents != 0)
@@ -257,7 +260,8 @@ int handover_incumbent_start(struct handover_incumbent *in)
 {
     in->successor = -1;
     in->wake = eventfd(0, EFD_CLOEXEC);
-    if (in->wake < 0)
+    in->reloaded = eventfd(0, EFD_CLOEXEC);
+    if (in->wake < 0 || in->reloaded < 0)
         return -errno;
     in->listener = handover_listen();
     if (in->listener < 0)
@@ -265,9 +269,15 @@ int handover_incumbent_start(struct handover_incumbent *in)
     return -pthread_create(&in->thread, NULL, run, in);
 }
 
+void handover_incumbent_note_reload(struct handover_incumbent *in)
+{
+    (void)eventfd_write(in->reloaded, 1);
+}
+
 void handover_incumbent_stop(struct handover_incumbent *in)
 {
     (void)eventfd_write(in->wake, 1);
     (void)pthread_join(in->thread, NULL);
     (void)close(in->wake);
+    (void)close(in->reloaded);
 }

@@ -38,15 +38,17 @@ struct handover_incumbent {
     _Atomic bool is_stopping;
     /* The remaining fields are private to incumbent.c. */
     pthread_t thread;
-    int listener, wake;
-    int successor;    /* -1: none is connected */
-    bool has_offered; /* The successor has the listeners. */
+    int listener, wake, reloaded; /* The last two are eventfds. */
+    int successor;                /* -1: none is connected */
+    bool has_offered;             /* The successor has the listeners. */
     bool has_retired;
 };
 
 /* Starts the thread. Returns 0 or a negative errno. If only the socket cannot be opened, that is
  * logged, and the edge runs without the ability to hand over. */
 __attribute__((warn_unused_result)) int handover_incumbent_start(struct handover_incumbent *in);
+/* Lets the thread tell the old processes of a reload. Any thread may call this. */
+void handover_incumbent_note_reload(struct handover_incumbent *in);
 /* Ends the thread. The connection to a successor stays open until the process ends. */
 void handover_incumbent_stop(struct handover_incumbent *in);
 
