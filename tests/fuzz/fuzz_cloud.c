@@ -9,7 +9,10 @@
 #include "edge/cloud/keys.h"
 #include "edge/cloud/sigv4.h"
 #include "edge/fetch/encode.h"
+#include "proto/base/web_page.h"
 #include "tests/fuzz/fuzz.h"
+
+#include <stdio.h>
 
 #define NOW_MS INT64_C(1800000000000)
 
@@ -32,6 +35,11 @@ static void read_answer(uint8_t choice, struct proto_str body)
         FUZZ_HOLDS(is_word(secret.token) && is_word(secret.key_id) && is_word(secret.secret_key));
         FUZZ_HOLDS(secret.ends_ms > NOW_MS &&
                    secret.ends_ms - NOW_MS <= CLOUD_LIFE_MAX_S * INT64_C(1000));
+    } else if (fault.cause == CLOUD_UNREACHABLE) {
+        char expected[sizeof fault.text];
+        (void)snprintf(expected, sizeof expected, "the token request got status %d: %s", status,
+                       BASE_WEB_PAGE_CAUSE);
+        FUZZ_HOLDS(base_is_block_page(status, body.p, body.n) && strcmp(fault.text, expected) == 0);
     } else {
         FUZZ_HOLDS(fault.cause != CLOUD_FINE && strncmp(fault.text, "the token server", 16) == 0);
         FUZZ_HOLDS(fault.text[strspn(fault.text, FETCH_UNRESERVED " ,'")] == '\0');
