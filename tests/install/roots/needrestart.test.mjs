@@ -9,8 +9,8 @@ import { INSTALL, PATIENT, boot, withSystemd } from './systemd.mjs';
 
 /** A drain this short would cut the halted streams, and so reveal a restart. */
 const SHORT_DRAIN = "sed -i '/^drain_/d; /^\\[edge\\]/a drain_timeout_ms = 100' /etc/holdfast/edge.conf";
-/** Replaces a library that systemd does not use, as dpkg would. */
-const UPDATE = 'file=$(realpath /usr/lib/*/libsodium.so.23) && cp $file $file.new && mv $file.new $file';
+/** Replaces a library that the edge and the node use, and systemd does not, as dpkg would. */
+const UPDATE = 'file=$(realpath /usr/lib/*/libbearssl.so.0) && cp $file $file.new && mv $file.new $file';
 const NEEDRESTART = 'needrestart -l -r a 2>&1';
 
 for (const release of ['12', '13']) {
