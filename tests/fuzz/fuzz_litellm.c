@@ -31,7 +31,8 @@ static void check_accepted(yyjson_mut_doc *doc, const struct litellm_request *r)
     FUZZ_HOLDS(of[LITELLM_rpm_limit].number != 0 && of[LITELLM_rpm_limit].number <= UINT32_MAX);
     FUZZ_HOLDS(of[LITELLM_size].number != 0 && of[LITELLM_size].number <= LITELLM_PAGE_MAX);
     FUZZ_HOLDS(of[LITELLM_duration].number <= INT64_C(102) * 366 * 86400 * 1000000);
-    FUZZ_HOLDS(of[LITELLM_team_id].text.n <= PROTO_NAME_MAX && r->n_models <= PROTO_MAX_allowed);
+    FUZZ_HOLDS(of[LITELLM_team_id].text.n <= PROTO_NAME_MAX);
+    FUZZ_HOLDS(r->n_models <= (r->of_team ? PROTO_LIST_ENTRIES : PROTO_MAX_allowed));
     for (uint32_t i = 0; i < r->n_models; i++)
         FUZZ_HOLDS(r->models[i].model.n > 0 && r->models[i].model.n <= PROTO_NAME_MAX);
 }
