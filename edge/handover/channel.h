@@ -42,7 +42,7 @@ enum handover_kind {
     HANDOVER_FAILED = 'f',    /* The text is the cause. */
     HANDOVER_RETIRE = 'r',
     HANDOVER_RETIRED = 'd',
-    HANDOVER_RELOADED = 'e', /* The files may have other providers. There is no answer. */
+    HANDOVER_RELOADED = 'e', /* The old process must read its providers again. It does not reply. */
 };
 
 enum { HANDOVER_TEXT_MAX = PATH_MAX + 128, HANDOVER_ANSWER_S = 10 };
