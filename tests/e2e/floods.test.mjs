@@ -7,10 +7,10 @@ import { metricsOf, startScripted } from './lib/scripted.mjs';
 import { Tenant, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const OPEN_FILES = 363; // An edge with one worker then has this many connections:
-const CONNECTIONS = 99;
-const KEY_SEATS = 70;
-const ORG_SEATS = 78;
+const OPEN_FILES = 372; // An edge with one worker then has this many connections:
+const CONNECTIONS = 104;
+const KEY_SEATS = 73;
+const ORG_SEATS = 81; // With one running call and a bystander's 20, these must not yet fill an edge.
 const FUTILE = { periodMs: 10_000, ofSender: 10, ofKey: 100, ofOrg: 200, hopefulTimes: 3 };
 const EDGES = [1, 2];
 const USAGE = { input_tokens: 5, output_tokens: 5 };
