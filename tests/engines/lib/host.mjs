@@ -3,7 +3,7 @@
 // release. Its home folder has today's tools/packaging/containers, and that of the release below old/.
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { linesUnder } from '../../e2e/lib/manual.mjs';
 import { NO_PRICE_UPDATES, root } from '../../e2e/lib/place.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
@@ -62,18 +62,26 @@ export class Host {
         const old = lastReleasePrograms();
         for (const name of ['holdfastctl', 'holdfast-edge', 'holdfast-ledger']) {
             cpSync(join(old, name), this.path(`old/bin/${name}`));
+            const { stdout: libraries } = await run('ldd', [join(old, name)]);
+            for (const library of libraries.match(/(?<==> )\S+/g)) {
+                cpSync(library, this.path(`old/lib/${basename(library)}`), { dereference: true });
+            }
         }
         await run('git', ['archive', '--prefix=old/', '-o', this.path('old.tar'), RELEASE, FILES], { cwd: root });
         await this.sh('tar -xf old.tar');
     }
 
-    /** Both images trust the mock. The old image is today's, with the programs and the script of the release. */
+    /**
+     * Both images trust the mock. The old image is today's, with the programs and the script of the release.
+     * The loader searches /usr/lib last, so it takes only those libraries from there that today's image lacks.
+     */
     async #makeImages() {
         this.write('old/Dockerfile', `FROM loaded AS today
             COPY outside.crt /etc/ssl/certs/ca-certificates.crt
             ENV HOLDFAST_PRICES_URL=${NO_PRICE_UPDATES.HOLDFAST_PRICES_URL}
             FROM today AS old
             COPY bin/ ${FILES}/holdfast-container /usr/bin/
+            COPY lib/ /usr/lib/
             ENV LD_LIBRARY_PATH=/usr/lib/holdfast`);
         await this.sh(`docker load -i image.tar
             docker tag ${IMAGE} loaded
