@@ -50,6 +50,7 @@ struct exchange_plan {
     struct edge_amends amends;
     unsigned n_repaired; /* Of n_amended, the tries that followed a repair or a refused beta. */
     struct exchange_lessons lessons;
+    bool bound_is_too_high; /* The refusal that last lowered the output bound has said so. */
     struct exchange_missing_apis missing_apis;
     uint64_t repeat_at_ms; /* When the edge repeats a late error, once; 0: there was none. */
     unsigned n_limited;    /* Unbilled tries that met a limit, a full window or a missing API. */

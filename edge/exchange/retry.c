@@ -355,8 +355,10 @@ static bool amend(struct edge_exchange *x, const struct refusal *r)
     struct edge_call *call = &x->request.call;
     struct exchange_plan *plan = &x->plan;
     struct edge_amends amends = call->amends;
-    if (!exchange_was_amended(x))
+    if (!exchange_was_amended(x)) {
         plan->lessons.n = 0;
+        plan->bound_is_too_high = false;
+    }
     const char *change = find_change(x, r, &amends);
     edge_call_close(call);
     if (change == NULL)
@@ -364,6 +366,8 @@ static bool amend(struct edge_exchange *x, const struct refusal *r)
     base_log_seldom(BASE_LOG_INFO, "request_amended", x->request.route->provider->name,
                     BASE_S("model", call->model), BASE_I("status", x->reply.status),
                     BASE_S("next_try", change), NULL);
+    if (amends.lower_bound != call->amends.lower_bound)
+        plan->bound_is_too_high = exchange_finds_bound_too_high(x, r->status, r->words);
     plan->amends = amends;
     plan->amended = exchange_target_mark(x);
     plan->n_amended++;

@@ -3,7 +3,6 @@
 
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failover/repair_memory.h"
-#include "edge/money/limit.h"
 
 enum fact { ACCEPTED_TOKENS, REFUSED_BYTES };
 
@@ -24,8 +23,7 @@ void exchange_remember_bound(const struct edge_exchange *x)
 {
     const struct edge_amends *amends = &x->plan.amends;
     const uint64_t now_ms = uv_now(x->ctx->loop);
-    if (!may_have_guess(&x->request) || amends->no_bound ||
-        amends->lower_bound < EDGE_MINIMUM_OUTPUT)
+    if (!may_have_guess(&x->request) || amends->no_bound || !x->plan.bound_is_too_high)
         return;
     const struct edge_price *price = edge_prices_find(x->ctx->prices, x->money.bound.price_model);
     if (price == NULL || price->max_output > 0)

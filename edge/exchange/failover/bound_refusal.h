@@ -12,5 +12,7 @@ bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, co
                                    bool may_retry);
 /* Returns whether an error without a known cause may be due to a raised bound that is a guess. */
 bool exchange_doubts_raised_bound(const struct edge_exchange *x, int status, const char *words);
+/* Returns whether the error blames the bound or the window, and not a quota or a balance. */
+bool exchange_finds_bound_too_high(const struct edge_exchange *x, int status, const char *words);
 
 #endif
