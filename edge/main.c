@@ -328,6 +328,12 @@ static void on_reloaded(void *arg)
     edge_reload_catch_up(&edge->reload);
 }
 
+static void on_reload_applied(void *arg)
+{
+    struct edge *edge = arg;
+    handover_incumbent_note_reload(&edge->incumbent);
+}
+
 static struct edge_generation *newest_generation(void *arg)
 {
     struct edge *edge = arg;
@@ -447,10 +453,8 @@ static void *wait_for_signals(void *arg)
             recall_save(edge->config->ledger.recall);
             edge_profile_file_refresh(edge->profiles);
         }
-        if (number == SIGHUP) {
+        if (number == SIGHUP)
             edge_reload_ask(&edge->reload);
-            handover_incumbent_note_reload(&edge->incumbent);
-        }
         if (number < 0 && edge_expiry_look(&expiry, &edge->reload.certificates, edge->config) &&
             edge->courier != NULL)
             courier_set_expiry(edge->courier, &expiry.found);
@@ -516,6 +520,8 @@ static const char *start(struct edge *edge, const char *path, char error[BASE_CO
         return error;
     edge->reload.path = path;
     edge->reload.courier = edge->courier;
+    edge->reload.on_applied = on_reload_applied;
+    edge->reload.arg = edge;
     edge->reload.workers = edge->workers;
     edge->reload.n_workers = edge->n_workers;
     if (edge_reload_start(&edge->reload) < 0)
@@ -542,6 +548,7 @@ static int serve(struct edge *edge, const char *path)
         handover_finish(edge->successor);
         edge_profile_file_refresh(edge->profiles);
     }
+    handover_incumbent_begin(&edge->incumbent);
     say_ready(edge);
     unsigned abandoned = join(edge, waiter);
     base_log(BASE_LOG_INFO, "ended", BASE_I("abandoned_holds", abandoned), NULL);

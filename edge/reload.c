@@ -134,6 +134,14 @@ static void reload_courier(struct edge_reload *r, const struct edge_config *fres
     pthread_mutex_unlock(&r->mutex);
 }
 
+static void announce(struct edge_reload *r)
+{
+    pthread_mutex_lock(&r->mutex);
+    if (!r->draining)
+        r->on_applied(r->arg);
+    pthread_mutex_unlock(&r->mutex);
+}
+
 static void reload(struct edge_reload *r)
 {
     char text[BASE_CONF_ERROR];
@@ -149,6 +157,7 @@ static void reload(struct edge_reload *r)
     }
     const struct edge_config *fresh = r->generation->config;
     reload_courier(r, fresh);
+    announce(r);
     if (edge_config_needs_restart(r->config, fresh, text))
         base_log(BASE_LOG_WARN, "restart_needed", BASE_S("settings", text),
                  BASE_S("hint", "these keep their old values until the edge is started again"),

@@ -44,6 +44,9 @@ struct edge_reload {
     struct edge_worker *const *workers;
     unsigned n_workers;
     struct courier *courier; /* This is NULL if the edge has none. */
+    /* Called after a successful reload, with `mutex` held, and never after edge_reload_drain. */
+    void (*on_applied)(void *arg);
+    void *arg;
     /* This is the newest generation. After the reload thread has started, `mutex` guards this
      * pointer. */
     struct edge_generation *generation;

@@ -247,6 +247,8 @@ static bool take_reload(struct handover_incumbent *in)
 static void *run(void *arg)
 {
     struct handover_incumbent *in = arg;
+    while (sem_wait(&in->may_begin) < 0)
+        continue;
     while (take_event(in))
         continue;
     if (in->listener >= 0)
@@ -261,12 +263,17 @@ int handover_incumbent_start(struct handover_incumbent *in)
     in->successor = -1;
     in->wake = eventfd(0, EFD_CLOEXEC);
     in->reloaded = eventfd(0, EFD_CLOEXEC);
-    if (in->wake < 0 || in->reloaded < 0)
+    if (in->wake < 0 || in->reloaded < 0 || sem_init(&in->may_begin, 0, 0) < 0)
         return -errno;
     in->listener = handover_listen();
     if (in->listener < 0)
         base_log(BASE_LOG_WARN, "no_hand_over", BASE_S("cause", strerror(-in->listener)), NULL);
     return -pthread_create(&in->thread, NULL, run, in);
+}
+
+void handover_incumbent_begin(struct handover_incumbent *in)
+{
+    (void)sem_post(&in->may_begin);
 }
 
 void handover_incumbent_note_reload(struct handover_incumbent *in)
@@ -278,6 +285,7 @@ void handover_incumbent_stop(struct handover_incumbent *in)
 {
     (void)eventfd_write(in->wake, 1);
     (void)pthread_join(in->thread, NULL);
+    (void)sem_destroy(&in->may_begin);
     (void)close(in->wake);
     (void)close(in->reloaded);
 }

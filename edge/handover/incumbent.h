@@ -11,6 +11,7 @@
 #include "proto/base/hand_over.h"
 
 #include <pthread.h>
+#include <semaphore.h>
 
 struct edge_generation;
 struct edge_metrics;
@@ -38,6 +39,7 @@ struct handover_incumbent {
     _Atomic bool is_stopping;
     /* The remaining fields are private to incumbent.c. */
     pthread_t thread;
+    sem_t may_begin;
     int listener, wake, reloaded; /* The last two are eventfds. */
     int successor;                /* -1: none is connected */
     bool has_offered;             /* The successor has the listeners. */
@@ -47,6 +49,9 @@ struct handover_incumbent {
 /* Starts the thread. Returns 0 or a negative errno. If only the socket cannot be opened, that is
  * logged, and the edge runs without the ability to hand over. */
 __attribute__((warn_unused_result)) int handover_incumbent_start(struct handover_incumbent *in);
+/* The thread waits for this call. Make it after handover_finish, because a process that has not
+ * retired takes the message of a reload for an error. */
+void handover_incumbent_begin(struct handover_incumbent *in);
 /* Lets the thread tell the old processes of a reload. Any thread may call this. */
 void handover_incumbent_note_reload(struct handover_incumbent *in);
 /* Ends the thread. The connection to a successor stays open until the process ends. */

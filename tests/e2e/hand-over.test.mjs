@@ -221,6 +221,36 @@ test('F124 an old process sends no new call to a provider that the same reload h
     assert.deepEqual([(await call(agent)).headers.connection, provider.billed, next.billed], ['close', 1, 1]);
 });
 
+test('F124 an old process ignores a reload that the serving one has rejected', async (t) => {
+    const next = new GatedProvider(), agent = new Agent({ keepAlive: true });
+    t.after(() => agent.destroy());
+    const begun = Promise.withResolvers(), running = post(url, key.api_key, chat('flat', { stream: true }), { agent, onData: begun.resolve });
+    await begun.promise;
+    upgrade();
+    const old = await handOver();
+    await first.waitLine(/"caught_up"/);
+    const certificate = /^cert = (.*)$/m.exec(original)[1];
+    configure('workers = 2', original.replace(cluster.providerUrl, await next.listen(t)).replace(certificate, conf));
+    process.kill(serving, 'SIGHUP');
+    await reloads.at(-1).logged('reload_failed');
+    provider.finish();
+    await running;
+    assert.deepEqual([(await call(agent)).headers.connection, next.billed], ['close', 0]);
+    await ended(old);
+    assert.equal(first.lines.filter((line) => line.includes('"caught_up"')).length, 1);
+});
+
+test('F124 a SIGHUP to a new process that is still starting does not keep the old one serving', async () => {
+    upgrade();
+    const old = serving, reload = beginReload();
+    const { pid } = await reload.logged('taking_over');
+    process.kill(pid, 'SIGHUP');
+    assert.equal(await reload.status, 0);
+    await reload.logged('reloaded');
+    await ended(old);
+    assert.equal((await call()).status, 200);
+});
+
 /** Asks for a hand-over as another process of the edge's user. Returns how many signers come, and those that `secret` opens. */
 async function askForSigners(secret) {
     const [, name] = new RegExp(`@(holdfast-edge/\\d+/${serving})$`, 'm').exec(readFileSync('/proc/net/unix', 'utf8'));

@@ -150,6 +150,7 @@ static void tell_incumbent(struct fuzz_source lines)
                                     .on_ended = on_ended,
                                     .arg = &retirements};
     FUZZ_HOLDS(handover_incumbent_start(&in) == 0);
+    handover_incumbent_begin(&in);
     const int channel = handover_connect(getpid());
     FUZZ_HOLDS(channel >= 0);
     const struct sent sent = send_lines(channel, lines);
