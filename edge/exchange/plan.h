@@ -50,7 +50,6 @@ struct exchange_plan {
     struct edge_amends amends;
     unsigned n_repaired; /* Of n_amended, the tries that followed a repair or a refused beta. */
     struct exchange_lessons lessons;
-    bool bound_is_too_high; /* The refusal that last lowered the output bound has said so. */
     struct exchange_missing_apis missing_apis;
     uint64_t repeat_at_ms; /* When the edge repeats a late error, once; 0: there was none. */
     unsigned n_limited;    /* Unbilled tries that met a limit, a full window or a missing API. */
@@ -63,6 +62,7 @@ struct exchange_plan {
     struct exchange_outage *outage; /* The first failure that may pass; NULL: there was none. */
     bool again;                     /* it is not passed over */
     bool moves;                     /* The next choice may be another target. */
+    bool bound_is_too_high;         /* The refusal that last lowered the bound has said so. */
     bool lossy;                     /* A translation drops something of the call, or refuses it. */
     bool failed;                    /* A target has failed. */
     bool ignores_breakers;          /* See exchange_seek_paused_target. */
