@@ -49,8 +49,8 @@ struct handover_incumbent {
 /* Starts the thread. Returns 0 or a negative errno. If only the socket cannot be opened, that is
  * logged, and the edge runs without the ability to hand over. */
 __attribute__((warn_unused_result)) int handover_incumbent_start(struct handover_incumbent *in);
-/* The thread waits for this call. Make it after handover_finish, because a process that has not
- * retired takes the message of a reload for an error. */
+/* Unblocks the thread. Call it after handover_finish, because the old process rejects
+ * HANDOVER_RELOADED until it has retired. */
 void handover_incumbent_begin(struct handover_incumbent *in);
 /* Lets the thread tell the old processes of a reload. Any thread may call this. */
 void handover_incumbent_note_reload(struct handover_incumbent *in);

@@ -4,7 +4,7 @@
  * later non-streaming calls need no refused try. A stream can often do without a bound instead.
  *
  * A client can provoke a refusal, so it counts only for that key and model. Its cause may be the
- * context window, so it says nothing of shorter requests. An error that may pass is not remembered.
+ * context window, so it says nothing of shorter requests. Temporary errors are not remembered.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_FAILOVER_BOUND_MEMORY_H
 #define HOLDFAST_EDGE_EXCHANGE_FAILOVER_BOUND_MEMORY_H
