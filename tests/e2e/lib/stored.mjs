@@ -68,6 +68,9 @@ function asInRelease(old, today, isUsageNew) {
     if (old.audit) { // The leader has raised a lower level by itself.
         return { ...today, audit: storedRecords(today.audit).filter((record, i) => i !== old.audit.length || !isRaise(record)) };
     }
+    if (old.notice?.startsWith('1 calls are open')) { // That was the wording before 0.25.0.
+        return { ...today, notice: today.notice?.replace(/^1 call is open/, '1 calls are open') };
+    }
     if (!old.currency) {
         return today;
     }
