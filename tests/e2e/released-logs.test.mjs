@@ -4,12 +4,21 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { releasesWithLevel } from '../released/releases.mjs';
+import { LAST_RELEASE, releasesWithLevel } from '../released/releases.mjs';
 import { differences, openFixture } from './lib/released.mjs';
 import { NODES, changedAnswers, start, succeeds, toHead } from './lib/stored.mjs';
 import { readLog } from './lib/tenant.mjs';
 
-for (const { commit: release } of releasesWithLevel(1)) {
+/**
+ * Each question starts a program, so the releases before the last take turns with a quarter of them.
+ * HOLDFAST_ALL_ANSWERS=1 asks all. released.test.mjs always does, of the state as it was stored.
+ */
+function shareOf(answers, level) {
+    const asksAll = process.env.HOLDFAST_ALL_ANSWERS || level === LAST_RELEASE.level;
+    return answers.filter((_, i) => asksAll || i % 4 === level % 4);
+}
+
+for (const { commit: release, level } of releasesWithLevel(1)) {
     test(`F44_the_log_of_${release}_replays_to_the_same_chain`, async (t) => {
         const { cluster, stored } = await openFixture(t, release);
         for (const n of NODES) {
@@ -35,7 +44,7 @@ for (const { commit: release } of releasesWithLevel(1)) {
         const { cluster, stored } = await openFixture(t, release);
         await Promise.all([1, 2].map((n) => succeeds(cluster.ledger('rebuild', n))));
         await start(cluster, [1, 2]);
-        assert.deepEqual(await changedAnswers(cluster, stored.answers), []);
+        assert.deepEqual(await changedAnswers(cluster, shareOf(stored.answers, level)), []);
     });
 
     test(`F45_the_backup_of_${release}_is_restored_and_its_usage_is_made_anew`, async (t) => {
@@ -50,6 +59,6 @@ for (const { commit: release } of releasesWithLevel(1)) {
         await start(cluster, [1, 2]);
         // Two holds were charged after more than 30 days. A running node has forgotten their names by then; replay has not.
         const withoutNames = stored.answers.filter(({ args }) => !/^(calls|facts)|--by (?!team|key)/.test(args.join(' ')));
-        assert.deepEqual(await changedAnswers(cluster, withoutNames, { isUsageNew: true }), []);
+        assert.deepEqual(await changedAnswers(cluster, shareOf(withoutNames, level), { isUsageNew: true }), []);
     });
 }

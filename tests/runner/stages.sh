@@ -177,7 +177,7 @@ stage_install() { calendar=real run_node install tests/install/*.test.mjs; }
 
 stage_extra() {
     local -x HOLDFAST_MEMORY_FULL=1 HOLDFAST_LITELLM_COMPARE=1 HOLDFAST_LITELLM='' HOLDFAST_KUBERNETES=''
-    local -x HOLDFAST_PYTHON_SDK='' HOLDFAST_CASES
+    local -x HOLDFAST_PYTHON_SDK='' HOLDFAST_CASES HOLDFAST_ALL_ANSWERS=1
     local test_limit_s=1200 on_change
     HOLDFAST_CASES=$(printf '%s\n' tests/cases/*.case | paste -sd ,)
     mapfile -t on_change < <(marked on-change)
@@ -187,7 +187,7 @@ stage_extra() {
     say "extra: fetching OpenAI's Python SDK"
     ! tests/runner/python-sdk >>"$logs/extra.log" 2>&1 || HOLDFAST_PYTHON_SDK=$root/build/python-sdk/bin/python
     run_node extra "${on_change[@]}" \
-        tests/e2e/{bench,cases,memory,many-streams,import-compared,litellm-routes,kubernetes,python-sdk}.test.mjs
+        tests/e2e/{bench,cases,memory,many-streams,import-compared,litellm-routes,kubernetes,python-sdk,released-logs}.test.mjs
 }
 
 # The lock file stays as it is, and the next run without --newest-agents returns to it.
