@@ -19,7 +19,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND NOT HOLDFAST_SANITIZE) # only 
 endif()
 add_test(NAME lint.debian_tools
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_tools.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR}
-                 -DCMAKE_C_COMPILER_LAUNCHER=${CMAKE_C_COMPILER_LAUNCHER}
+                 "-DCMAKE_C_COMPILER_LAUNCHER=${CMAKE_C_COMPILER_LAUNCHER}"
                  -DHOLDFAST_PRECOMPILE=${HOLDFAST_PRECOMPILE})
 set_tests_properties(lint.debian_tools PROPERTIES TIMEOUT 1200) # a whole build, beside the linters
 # The usual linters, on new files.

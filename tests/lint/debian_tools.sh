@@ -5,8 +5,9 @@
 # the image, and may be older than the tools of the other stages.
 set -euo pipefail
 
-# The folder is beside BUILD, so that ccache sees the same relative paths in each work tree.
-work=$(mktemp -d "$2-debian.XXXXXX")
+work=$2/debian # ccache then sees the same relative paths in each work tree
+rm -rf "$work"
+mkdir "$work"
 trap 'rm -rf "$work"' EXIT
 export PATH=/usr/bin CC=/usr/bin/gcc
 if ! { cmake -S "$1" -B "$work" --preset quick "${@:3}" && cmake --build "$work"; } >"$work/log" 2>&1; then
