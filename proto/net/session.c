@@ -182,7 +182,7 @@ static void init_server(struct net_session *s, const struct net_keys *keys)
     br_ssl_engine_set_x509(s->engine, &s->x509.vtable);
     br_ssl_engine_set_default_ecdsa(s->engine);
     br_ssl_engine_set_default_rsavrfy(s->engine);
-    /* br_x509_minimal_init_full() has chosen generic code, which is much slower for P-256. */
+    /* br_x509_minimal_init_full() selects generic curve code, which is slower for P-256. */
     br_x509_minimal_set_ecdsa(&s->x509, br_ec_get_default(), br_ecdsa_vrfy_asn1_get_default());
     br_ssl_server_set_trust_anchor_names_alt(c, keys->anchors.anchor, keys->anchors.n);
 }

@@ -10,12 +10,13 @@ import { NODES, changedAnswers, start, succeeds, toHead } from './lib/stored.mjs
 import { readLog } from './lib/tenant.mjs';
 
 /**
- * Each question starts a program, so the releases before the last take turns with a quarter of them.
- * HOLDFAST_ALL_ANSWERS=1 asks all. released.test.mjs always does, of the state as it was stored.
+ * Returns the stored answers to check. Each check starts holdfastctl, so this is a quarter of them
+ * for every release except the last. With HOLDFAST_ALL_ANSWERS=1 it is all of them.
+ * released.test.mjs always checks all answers, but without a rebuild or restore.
  */
 function shareOf(answers, level) {
-    const asksAll = process.env.HOLDFAST_ALL_ANSWERS || level === LAST_RELEASE.level;
-    return answers.filter((_, i) => asksAll || i % 4 === level % 4);
+    const checksAll = process.env.HOLDFAST_ALL_ANSWERS || level === LAST_RELEASE.level;
+    return answers.filter((_, i) => checksAll || i % 4 === level % 4);
 }
 
 for (const { commit: release, level } of releasesWithLevel(1)) {
